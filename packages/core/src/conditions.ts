@@ -21,6 +21,6 @@ export function shownCondition(service: ShownConditions | undefined, type: Condi
   return type === ANNOUNCED ? service?.announcedCondition : service?.assignedCondition
 }
 
-export function isSaid(shown: ConditionView | undefined, wanted: ConditionView): boolean {
+export function isSameCondition(shown: ConditionView | undefined, wanted: ConditionView): boolean {
   return shown?.status === wanted.status && shown.reason === wanted.reason && shown.message === wanted.message
 }

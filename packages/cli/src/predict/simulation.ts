@@ -92,7 +92,7 @@ export class Simulation {
       nodes: before.nodes,
       index: this.#index,
       lbClass,
-      lossContext: () => ({ confirmed: this.#confirmed, now: this.#elapsedMs, hash: sha256 }),
+      lossContext: () => ({ confirmedToken: this.#confirmed, now: this.#elapsedMs, hash: sha256 }),
       wallNow: () => scene.now,
       onEvaluated: () => this.#mark(services.keys()),
     })

@@ -45,7 +45,7 @@ export function watchLosses(options: LossWatchOptions): LossWatch {
     ...options,
     services: facts.services,
     nodes: facts.nodes,
-    lossContext: () => ({ confirmed: facts.confirmedRelease, now: clock.now(), hash, delayMs }),
+    lossContext: () => ({ confirmedToken: facts.confirmedRelease, now: clock.now(), hash, delayMs }),
     onEvaluated({ releaseHold, delayed }, before) {
       cancelDelayTimer?.()
       const until = Math.min(...delayed.values().map((delay) => delay.until))
@@ -65,8 +65,8 @@ export function watchLosses(options: LossWatchOptions): LossWatch {
       const losesClaim = service !== undefined && Boolean(guard.findLoss(service)?.claims.length)
       // During a release hold every Service matters, because it can take or free an address in the reservation of a held Service.
       // After a confirmation the recount drops the losses that have ended, so that it does not cover a later loss of the same Service.
-      const { releaseHold, confirmed } = guard.state
-      if (!losesClaim && releaseHold === undefined && confirmed.size === 0) return
+      const { releaseHold, confirmedLosses } = guard.state
+      if (!losesClaim && releaseHold === undefined && confirmedLosses.size === 0) return
       cancelRecount ??= clock.after(GATHER_MS, () => {
         cancelRecount = undefined
         guard.evaluateLosses()

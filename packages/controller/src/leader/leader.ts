@@ -91,8 +91,8 @@ export function startLeader({
     cancelTimer()
     if (isStopping) return
     const now = clock.now()
-    const isAsking = lead.asking !== undefined
-    const upcoming = [lead.from, lead.until, ...(isAsking ? [] : [lead.due])].filter((at) => at > now)
+    const isAsking = lead.inFlight !== undefined
+    const upcoming = [lead.writesFrom, lead.writesUntil, ...(isAsking ? [] : [lead.due])].filter((at) => at > now)
     const isRequestOverdue = !isAsking && lead.due <= now
     const waitMs = isRequestOverdue ? 0 : Math.min(...upcoming) - now
     if (waitMs === Number.POSITIVE_INFINITY) return
@@ -117,7 +117,7 @@ export function startLeader({
   step({ type: 'tick', now: clock.now(), dice: random() })
   return {
     leads,
-    term: () => lead.from,
+    term: () => lead.writesFrom,
     join: () => step({ type: 'join', now: clock.now() }),
     onChange(listener) {
       listeners.add(listener)

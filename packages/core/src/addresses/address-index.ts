@@ -286,13 +286,13 @@ export class AddressIndex {
     if (refusal !== undefined) return refusal
     if (pool === undefined || !this.constraints.hasQuotas) return undefined
     const replaced = findReplaced(service, familyOf(ip), this.#uses)
-    return this.constraints.counts.against(ip, pool, service.namespace, findStayingNamespaces(ip, this.#uses), replaced)
+    return this.constraints.counts.whyNotGain(ip, pool, service.namespace, findStayingNamespaces(ip, this.#uses), replaced)
   }
 
   /** Returns the refusal of a quota that keeps the Service from all free addresses of this pool and family, if there is one. */
   whyNoMore(pool: string, family: Family, service: ServiceView): Refusal | undefined {
     if (!this.constraints.hasQuotas) return undefined
-    return this.constraints.counts.againstAny(pool, family, service.namespace, findReplaced(service, family, this.#uses))
+    return this.constraints.counts.whyNotGainAny(pool, family, service.namespace, findReplaced(service, family, this.#uses))
   }
 
   /** Returns the addresses that are kept for the Service because it had them in a restored backup. */

@@ -8,7 +8,7 @@
  */
 import { type Family, familyOf, type Ip, ipFromInt, ipToInt } from '@clarion/inet'
 import type { PoolView, ServiceKey } from '../facts.ts'
-import { countable } from '../pools/pool.ts'
+import { countAddresses } from '../pools/pool.ts'
 import type { Reservation, Reserved } from '../reserve/reservations.ts'
 import { compareSpans, parseSpan, type Span, spanOf, spanOfCidr, spansWithin } from '../span.ts'
 import type { AddressIndex, Holding } from './address-index.ts'
@@ -74,7 +74,7 @@ function stretchOfHolding(holding: Holding, reserved: Reserved): Stretch {
 function planPool(view: PoolView, held: readonly Stretch[], reserved: Reserved): PoolPlan {
   const ofCluster = (view.usedByCluster ?? []).map(spanOfCidr)
   const describe = (span: Span, state: AddressUse, reservation?: Reservation): readonly Stretch[] => {
-    const size = countable(span, view)
+    const size = countAddresses(span, view)
     return size === 0n ? [] : [{ ...trimAvoided(span, view), state, size, services: [], reservation, holding: undefined }]
   }
   const splitUnreserved = (span: Span) =>
@@ -116,7 +116,8 @@ function fillGaps(
   ]
 }
 
-const isAvoided = (at: bigint, family: Family, view: PoolView): boolean => countable({ family, first: at, last: at }, view) === 0n
+const isAvoided = (at: bigint, family: Family, view: PoolView): boolean =>
+  countAddresses({ family, first: at, last: at }, view) === 0n
 
 /** Removes the addresses that avoidBuggyIPs leaves out from both ends of a span. The span must contain at least one other address. */
 function trimAvoided({ family, first, last }: Span, view: PoolView): Span {

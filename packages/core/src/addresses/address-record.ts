@@ -47,7 +47,7 @@ export class AddressRecords {
   /** Looks up an address in the new pools. Returns true if its Services must be planned again. */
   #placeInPools(ip: Ip, pools: Pools | undefined): boolean {
     const before = this.#positions.get(ip)
-    if (before !== undefined && pools?.get(before.pool.name) === before.pool) return pools.isForOthersNow(before.pool)
+    if (before !== undefined && pools?.get(before.pool.name) === before.pool) return pools.hasChangedAllocation(before.pool)
     this.#positions.delete(ip)
     this.#take(ip)
     this.#noteCooldown(ip)
@@ -91,7 +91,7 @@ export class AddressRecords {
   #free(ip: Ip): boolean {
     const position = this.#positions.get(ip)
     if (position !== undefined) {
-      position.pool.give(position.block, position.offset)
+      position.pool.release(position.block, position.offset)
       position.pool.leastRecentlyUsed(familyOf(ip))?.giveBack(position.block, position.offset)
     }
     this.#positions.delete(ip)

@@ -11,7 +11,7 @@ import { Store } from '../allocate/testing/store.ts'
 import { pool, service } from '../allocate/testing/views.ts'
 import type { ServiceView } from '../facts.ts'
 import type { QuotaView, ReservationView } from '../reserve/objects.ts'
-import { countsPool, isAbout, readQuotas } from '../reserve/quotas.ts'
+import { appliesTo, countsPool, readQuotas } from '../reserve/quotas.ts'
 import { isExpired, type Reservation, readReservations, reservationHas } from '../reserve/reservations.ts'
 import { quota, reservation } from '../reserve/testing/objects.ts'
 import { isFor } from './constraints.ts'
@@ -108,7 +108,7 @@ function usedUnder(
 ): ReadonlyMap<string, number> {
   const under = new Map<string, Set<Ip>>()
   const count = (ip: Ip, namespace: string) => {
-    if (familyOf(ip) !== 'ipv4' || isAbout(one, namespace, LABELS.get(namespace)) !== true) return
+    if (familyOf(ip) !== 'ipv4' || appliesTo(one, namespace, LABELS.get(namespace)) !== true) return
     const home = POOLS.find((each) =>
       each.cidrs.some(({ family, first, length }) => family === 'ipv4' && inCidr(ip, first, length)),
     )

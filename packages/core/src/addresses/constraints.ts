@@ -5,7 +5,7 @@
 import type { Family, Ip } from '@clarion/inet'
 import { matches } from '../config/selector.ts'
 import type { Labels, ServiceKey, ServiceView } from '../facts.ts'
-import { countable } from '../pools/pool.ts'
+import { countAddresses } from '../pools/pool.ts'
 import type { Pools } from '../pools/pools.ts'
 import { exclusionNameOf, whyNetBoxClosed } from '../reserve/netbox.ts'
 import type { NetBoxReport, QuotaView, ReservationView } from '../reserve/objects.ts'
@@ -172,7 +172,7 @@ function boundIn(pools: Pools, reserved: Reserved): readonly Bound[] {
       pool.blocks(family).flatMap(({ cidr }) =>
         [...reserved.within(spanOfCidr(cidr))].flatMap((stretch): readonly Bound[] => {
           const namespaces = boundNamespaces(stretch.reservation)
-          return namespaces.size === 0 ? [] : [{ namespaces, pool: pool.name, family, size: countable(stretch, pool.view) }]
+          return namespaces.size === 0 ? [] : [{ namespaces, pool: pool.name, family, size: countAddresses(stretch, pool.view) }]
         }),
       ),
     ),

@@ -57,8 +57,8 @@ describe('addresses in cooldown', () => {
         expect(rests.keptFor('k\n')).toEqual(ips(all.filter(({ key }) => key === 'k')).reverse())
         for (const [i, { name }] of pools.entries()) {
           const its = ips(all.filter(({ where }) => where === i))
-          expect(rests.longest(name, 'ipv4', () => true)).toBe(its[0])
-          expect(rests.longest(name, 'ipv4', (ip) => ip !== its[0])).toBe(its[1])
+          expect(rests.findOldest(name, 'ipv4', () => true)).toBe(its[0])
+          expect(rests.findOldest(name, 'ipv4', (ip) => ip !== its[0])).toBe(its[1])
           expect(pools[i]?.inCooldown('ipv4')).toBe(its.length)
         }
         for (const n of duplicate.keys()) rests.note(address(n), undefined, undefined)

@@ -59,7 +59,7 @@ export class CooldownAddresses {
   }
 
   /** Returns the address of a pool that has been in cooldown longest, among those that pass `accepts`. O(log n) if the oldest passes. */
-  longest(pool: string, family: Family, accepts: (ip: Ip) => boolean): Ip | undefined {
+  findOldest(pool: string, family: Family, accepts: (ip: Ip) => boolean): Ip | undefined {
     const heap = this.#byRelease.get(heapKey(pool, family))
     if (heap === undefined) return undefined
     const skipped: CooldownAddress[] = []

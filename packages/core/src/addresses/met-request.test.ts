@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals'
 import { claim, service } from '../allocate/testing/views.ts'
-import { findMetRequest, isSameRecord, recordFor } from './met-request.ts'
+import { findMetRequest, isSameRecord, metRequestToRecord } from './met-request.ts'
 
 const IP = '192.0.2.1'
 const web = (request = {}) => service({ name: 'web', ips: [IP], ...request })
@@ -14,12 +14,12 @@ describe('the record of a request in a claim', () => {
     ['a reservation', DOOR, 'lan', { reservation: 'door' }],
     ['both', { ...DOOR, askPool: 'lan' }, 'office', { pool: 'lan', reservation: 'door' }],
   ])('for %s', (_, request, pool, record) => {
-    expect(recordFor(web(request), claim(IP, web(), { pool: 'lan' }), pool, true)).toStrictEqual(record)
+    expect(metRequestToRecord(web(request), claim(IP, web(), { pool: 'lan' }), pool, true)).toStrictEqual(record)
   })
 
   test('keeps a reservation that has lost the address, and gains none that never had it', () => {
-    expect(recordFor(web(DOOR), claim(IP, web(DOOR)), 'lan', false)).toEqual({ reservation: 'door' })
-    expect(recordFor(web(DOOR), claim(IP, web()), 'lan', false)).toBeUndefined()
+    expect(metRequestToRecord(web(DOOR), claim(IP, web(DOOR)), 'lan', false)).toEqual({ reservation: 'door' })
+    expect(metRequestToRecord(web(DOOR), claim(IP, web()), 'lan', false)).toBeUndefined()
   })
 
   test('does not count for another Service', () => {

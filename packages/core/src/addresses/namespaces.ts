@@ -7,9 +7,9 @@ import { whyNotForNamespace } from '../pools/service-allocation.ts'
 /** The pools with autoAssign whose spec.serviceAllocation "pins" them to a namespace. */
 export interface PinnedPools {
   /** The pools that admit the namespace, in the order in which they are tried. Their serviceSelectors are not checked yet. */
-  readonly its: readonly Pool[]
+  readonly admitting: readonly Pool[]
   /** A pool that may admit the namespace too: it selects by labels, and the namespace was not read yet. */
-  readonly unclear: Pool | undefined
+  readonly undecided: Pool | undefined
 }
 
 export class Namespaces {
@@ -39,7 +39,7 @@ export class Namespaces {
     const labels = this.labelsOf(name)
     const answers = (this.#pools?.pinned ?? []).map((pool) => ({ pool, why: whyNotForNamespace(pool.view, name, labels) }))
     const admitting = answers.flatMap(({ pool, why }) => (why === undefined ? pool : []))
-    const pinned = { its: admitting, unclear: answers.find(({ why }) => why === 'NamespaceUnknown')?.pool }
+    const pinned = { admitting, undecided: answers.find(({ why }) => why === 'NamespaceUnknown')?.pool }
     this.#pinned.set(name, pinned)
     return pinned
   }

@@ -85,7 +85,7 @@ export function chooseAddresses(index: AddressIndex): ReadonlyMap<Reservation, C
     }
     if (added.length > 0 || missing !== undefined) choices.set(reservation, { chosen: [...chosen, ...added], missing })
   }
-  for (const { pool, block, offset } of round.taken) pool.give(block, offset)
+  for (const { pool, block, offset } of round.taken) pool.release(block, offset)
   return choices
 }
 

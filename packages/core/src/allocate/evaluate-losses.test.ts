@@ -33,11 +33,11 @@ function losses(services: readonly ServiceView[], pools: readonly PoolView[], cl
   return findLosses(services, { index: rebuildAddressIndex(facts), lbClass: undefined }, 0)
 }
 
-const lossOf = (view: ServiceView) => ({ view, ips: view.ips, claims: [], because: 'so' })
+const lossOf = (view: ServiceView) => ({ service: view, ips: view.ips, claims: [], because: 'so' })
 
 const at = (now: number, more: Partial<LossContext> = {}): LossContext => ({
   noPools: false,
-  confirmed: undefined,
+  confirmedToken: undefined,
   now,
   hash: (text) =>
     [...text]
@@ -53,7 +53,7 @@ describe('a configuration that takes addresses', () => {
   })
   test.each([true, false])('takes addresses that no pool has any more (claims: %s)', (claimed) => {
     const { assigned, lost } = losses(many(3), [pool('web', ['198.51.100.2/32'])], claimed)
-    expect([assigned, lost.map(({ view, ips }) => [view.name, ...ips])]).toEqual([
+    expect([assigned, lost.map(({ service, ips }) => [service.name, ...ips])]).toEqual([
       3,
       [
         ['s0', '198.51.100.1'],
@@ -185,7 +185,7 @@ describe('held back', () => {
   test('an unused token confirms no other edit that takes the same addresses', () => {
     const { token } = evaluateLosses(INITIAL_GUARD_STATE, losses(many(6), [other]), at(0)).releaseHold ?? {}
     expect(
-      evaluateLosses(INITIAL_GUARD_STATE, losses(many(6), []), at(0, { noPools: true, confirmed: token })).releaseHold,
+      evaluateLosses(INITIAL_GUARD_STATE, losses(many(6), []), at(0, { noPools: true, confirmedToken: token })).releaseHold,
     ).toBeDefined()
   })
 
@@ -223,21 +223,21 @@ describe('held back', () => {
     const first = held(10, 20)
     const token = first?.token ?? ''
     expect(token).toMatch(/^[0-9a-f]{8}$/)
-    expect(held(10, 20, INITIAL_GUARD_STATE, { confirmed: token })).toBeUndefined()
-    expect(held(11, 20, INITIAL_GUARD_STATE, { confirmed: token })?.token).not.toBe(token)
+    expect(held(10, 20, INITIAL_GUARD_STATE, { confirmedToken: token })).toBeUndefined()
+    expect(held(11, 20, INITIAL_GUARD_STATE, { confirmedToken: token })?.token).not.toBe(token)
   })
 
   test('a confirmed release goes on when it is evaluated again before it is done; more Services are held', () => {
     const lost = losses(many(20), [other])
     const { token } = evaluateLosses(INITIAL_GUARD_STATE, lost, at(0)).releaseHold ?? {}
-    const confirmed = evaluateLosses(INITIAL_GUARD_STATE, lost, at(0, { confirmed: token }))
+    const confirmed = evaluateLosses(INITIAL_GUARD_STATE, lost, at(0, { confirmedToken: token }))
     const left = { ...lost, lost: lost.lost.slice(8) }
-    expect(evaluateLosses(confirmed, left, at(1, { confirmed: token }))).toMatchObject({
+    expect(evaluateLosses(confirmed, left, at(1, { confirmedToken: token }))).toMatchObject({
       releaseHold: undefined,
       delayed: new Map(),
     })
     const more = losses(many(30).slice(8), [other])
-    expect(evaluateLosses(confirmed, more, at(1, { confirmed: token })).releaseHold?.lost.size).toBe(10)
+    expect(evaluateLosses(confirmed, more, at(1, { confirmedToken: token })).releaseHold?.lost.size).toBe(10)
   })
 
   test('a token is valid once: new claims give another token', () => {
@@ -254,7 +254,7 @@ describe('held back', () => {
     const guard = evaluateLosses(
       INITIAL_GUARD_STATE,
       losses(many(20), [pool('web', ['198.51.100.6-198.51.100.254'])]),
-      at(0, { confirmed: token }),
+      at(0, { confirmedToken: token }),
     )
     expect(guard.allowed.size).toBe(0)
   })

@@ -54,11 +54,11 @@ export interface GuardState {
   /** The Services with a small loss, which keep their addresses until their delay ends. */
   readonly delayed: ReadonlyMap<ServiceKey, Delay>
   /** The confirmed losses that are not carried out yet, by `fingerprintOf`. Releasing thousands of addresses takes a while. */
-  readonly confirmed: ReadonlySet<string>
+  readonly confirmedLosses: ReadonlySet<string>
 }
 
 interface Delay {
-  readonly view: ServiceView
+  readonly service: ServiceView
   readonly until: number
 }
 
@@ -66,7 +66,7 @@ export const INITIAL_GUARD_STATE: GuardState = {
   releaseHold: undefined,
   allowed: new Map(),
   delayed: new Map(),
-  confirmed: new Set(),
+  confirmedLosses: new Set(),
 }
 
 /**
@@ -78,10 +78,12 @@ export function evaluateLosses(previous: GuardState, losses: Losses, context: Lo
 
   // Carry over what earlier calls have let through.
   const allowed = new Map([...previous.allowed].filter(([, allowedAt]) => now - allowedAt < RELEASE_WINDOW_MS))
-  const confirmed = new Set(losses.lost.map(fingerprintOf).filter((fingerprint) => previous.confirmed.has(fingerprint)))
-  const carriedOver: GuardState = { releaseHold: undefined, allowed, delayed: new Map(), confirmed }
+  const confirmedLosses = new Set(
+    losses.lost.map(fingerprintOf).filter((fingerprint) => previous.confirmedLosses.has(fingerprint)),
+  )
+  const carriedOver: GuardState = { releaseHold: undefined, allowed, delayed: new Map(), confirmedLosses }
 
-  const pending = losses.lost.filter((loss) => !confirmed.has(fingerprintOf(loss)))
+  const pending = losses.lost.filter((loss) => !confirmedLosses.has(fingerprintOf(loss)))
   if (pending.length === 0) return carriedOver
 
   const isMassRelease =
@@ -90,13 +92,14 @@ export function evaluateLosses(previous: GuardState, losses: Losses, context: Lo
   if (!isMassRelease && !noPools) return { ...carriedOver, ...delayOrAllow(pending, previous.delayed, allowed, context) }
 
   const token = confirmationToken(pending, losses.ranges, context)
-  if (token === context.confirmed) return { ...carriedOver, confirmed: new Set([...confirmed, ...pending.map(fingerprintOf)]) }
+  if (token === context.confirmedToken)
+    return { ...carriedOver, confirmedLosses: new Set([...confirmedLosses, ...pending.map(fingerprintOf)]) }
 
   const releaseHold: ReleaseHold = {
     token,
     why: noPools ? 'NoPools' : 'OutsidePools',
     because: [...new Set(pending.map((loss) => loss.because))].sort().join(', or '),
-    lost: new Map(pending.map(({ view }) => [view.key, view])),
+    lost: new Map(pending.map(({ service }) => [service.key, service])),
     assigned: losses.assigned,
     since: isMassRelease ? holdStartTimes(pending, previous.releaseHold, context) : new Map(),
   }
@@ -114,7 +117,7 @@ function exceedsThresholds(pending: readonly Loss[], allowed: GuardState['allowe
 /** Whether an earlier release hold of this Service continues, however few Services remain in it. */
 function mustStayHeld(loss: Loss, earlier: ReleaseHold | undefined, { isStart, noPools, now }: LossContext): boolean {
   // After a restart, only the condition of the Service shows that its release was held.
-  if (isStart) return !noPools && isSaidToBeHeld(loss.view)
+  if (isStart) return !noPools && isSaidToBeHeld(loss.service)
   const heldSince = earlier?.since.get(serviceIdOf(loss)) ?? now
   return now - heldSince >= HOLD_STICKS_AFTER_MS
 }
@@ -144,18 +147,18 @@ function delayOrAllow(
   const allowed = new Map(allowedBefore)
   const delayed = new Map<ServiceKey, Delay>()
   for (const loss of pending) {
-    const { view } = loss
-    const running = runningDelays.get(view.key)
-    const until = running?.view.uid === view.uid ? running.until : now + delayMs
-    if (now < until && !allowedBefore.has(serviceIdOf(loss))) delayed.set(view.key, { view, until })
+    const { service } = loss
+    const running = runningDelays.get(service.key)
+    const until = running?.service.uid === service.uid ? running.until : now + delayMs
+    if (now < until && !allowedBefore.has(serviceIdOf(loss))) delayed.set(service.key, { service, until })
     else allowed.set(serviceIdOf(loss), now)
   }
   return { allowed, delayed }
 }
 
 /** The ID includes the uid, so a Service that is deleted and created again counts as a new one. */
-function serviceIdOf({ view }: Loss): string {
-  return `${view.key} ${view.uid}`
+function serviceIdOf({ service }: Loss): string {
+  return `${service.key} ${service.uid}`
 }
 
 function fingerprintOf(loss: Loss): string {
@@ -167,7 +170,7 @@ export interface LossContext {
   /** True for the first evaluation after startup. An earlier process may have held the same release for a long time. */
   readonly isStart?: boolean | undefined
   /** The token that an operator has put into the annotation `CONFIRM_RELEASE`, if any. */
-  readonly confirmed: string | undefined
+  readonly confirmedToken: string | undefined
   /** Monotonic time in milliseconds. */
   readonly now: number
   /** Returns a hash in hexadecimal. The token is its first eight digits. */
@@ -177,15 +180,15 @@ export interface LossContext {
 }
 
 /** Whether the Service may lose its addresses now: an operator has confirmed the loss, or its delay has recently ended. */
-export function isAllowed({ allowed, confirmed }: GuardState, loss: Loss, now: number): boolean {
+export function isAllowed({ allowed, confirmedLosses }: GuardState, loss: Loss, now: number): boolean {
   const at = allowed.get(serviceIdOf(loss))
-  return confirmed.has(fingerprintOf(loss)) || (at !== undefined && now - at < RELEASE_WINDOW_MS)
+  return confirmedLosses.has(fingerprintOf(loss)) || (at !== undefined && now - at < RELEASE_WINDOW_MS)
 }
 
 /** Returns why the Service keeps its addresses despite the loss, or undefined if the loss is neither held nor delayed. */
-export function whyKept({ releaseHold, delayed }: GuardState, { view, because }: Loss): Withheld | undefined {
-  const protectedService = releaseHold?.lost.get(view.key) ?? delayed.get(view.key)?.view
-  if (protectedService?.uid !== view.uid) return undefined
+export function whyKept({ releaseHold, delayed }: GuardState, { service, because }: Loss): Withheld | undefined {
+  const protectedService = releaseHold?.lost.get(service.key) ?? delayed.get(service.key)?.service
+  if (protectedService?.uid !== service.uid) return undefined
   if (releaseHold === undefined) return { why: 'PoolJustGone', because }
   return { why: 'MassReleaseHeld', count: releaseHold.lost.size, token: releaseHold.token, because }
 }

@@ -148,9 +148,9 @@ function fromNamedPool(name: string, request: AllocationRequest, index: AddressI
  */
 function fromAnyPool(request: AllocationRequest, index: AddressIndex): Found | Refusal {
   const { service, families } = request
-  const { its, unclear } = index.pinnedTo(service.namespace)
-  if (unclear !== undefined) return { why: 'NamespaceUnknown', pool: unclear.name }
-  const pinned = its.filter(({ view }) => isForService(view, service.labels))
+  const { admitting, undecided } = index.pinnedTo(service.namespace)
+  if (undecided !== undefined) return { why: 'NamespaceUnknown', pool: undecided.name }
+  const pinned = admitting.filter(({ view }) => isForService(view, service.labels))
   const open = index.pools?.open ?? []
   return bestSupply(
     index,
@@ -331,7 +331,7 @@ function findUnusedAddress(
   const isStrict = pool.view.cooldown?.strict === true
   // In a strict pool only the address that was released first is tried, because the cooldowns of the others end later.
   const isCandidate = (ip: Ip) => isStrict || mayEndCooldown(ip)
-  const oldest = supply === 'free' ? undefined : inCooldown.longest(pool.name, family, isCandidate)
+  const oldest = supply === 'free' ? undefined : inCooldown.findOldest(pool.name, family, isCandidate)
   if (oldest !== undefined && mayEndCooldown(oldest)) return oldest
   return lastResort ?? (isStrict ? { why: 'AddressResting', pool: pool.name } : undefined)
 }

@@ -22,7 +22,7 @@ import { decide } from './decide.ts'
 import { isSameSet, whyNotKeep } from './keep-addresses.ts'
 
 export interface Loss {
-  readonly view: ServiceView
+  readonly service: ServiceView
   readonly ips: readonly Ip[]
   /** The uids of the claims of `ips`. They go into the token of a release hold, so that a token cannot confirm a later release. */
   readonly claims: readonly string[]
@@ -75,7 +75,7 @@ export function findLosses(services: Iterable<ServiceView>, facts: LossFacts, no
   for (const service of findFollowing(lost, others, index)) {
     if (meetsRequest(service, service.ips, index)) lost.push(lossOf(service, service.ips, 'RequestChanged', index))
   }
-  const named = new Set(lost.flatMap(({ view }) => index.constraints.reserved.get(view.request.reservation ?? '') ?? []))
+  const named = new Set(lost.flatMap(({ service }) => index.constraints.reserved.get(service.request.reservation ?? '') ?? []))
   const ranges = [
     ...Array.from(index.pools?.all() ?? [], ({ name, view }) => `pool ${name} ${view.written}`),
     ...Array.from(named, ({ name, entries }) => `reservation ${name} ${entries.map(({ written }) => written)}`),
@@ -131,7 +131,7 @@ function findFollowing(lost: readonly Loss[], services: readonly ServiceView[], 
 
 function lossOf(service: ServiceView, ips: readonly Ip[], cause: Cause, index: AddressIndex): Loss {
   const because = CAUSES[cause] ?? 'no pool offers the address any more'
-  return { view: service, ips, because, claims: ips.flatMap((ip) => claimOf(service, ip, index)?.uid ?? []) }
+  return { service, ips, because, claims: ips.flatMap((ip) => claimOf(service, ip, index)?.uid ?? []) }
 }
 
 function claimOf(service: ServiceView, ip: Ip, index: AddressIndex): ClaimView | undefined {

@@ -4,7 +4,7 @@
  */
 
 import type { Decision, Refusal, Refused } from '../addresses/decision.ts'
-import { ADDRESS_ASSIGNED, isSaid } from '../conditions.ts'
+import { ADDRESS_ASSIGNED, isSameCondition } from '../conditions.ts'
 import type { RecordEvent, RemoveCondition, WriteCondition } from '../effects.ts'
 import type { ConditionView, ServiceKey, ServiceView } from '../facts.ts'
 import type { AwaitedAddress } from '../reserve/quotas.ts'
@@ -183,7 +183,7 @@ export function assignedStep(
   if (wanted.status === 'True' && service.ips.length === 0) return undefined // the coming status write includes the condition
   const step: WriteCondition = { do: 'write-condition', service: key, uid, type: ADDRESS_ASSIGNED, ...wanted }
   if (mayBackUp && service.lacksBackup) return { ...step, backsUp: true }
-  return isSaid(shown, wanted) ? undefined : step
+  return isSameCondition(shown, wanted) ? undefined : step
 }
 
 export function refusedWriteMessage(reason: string): string {
@@ -194,7 +194,9 @@ export function refusedWriteMessage(reason: string): string {
 export function refusedWriteStep(service: ServiceView, reason: string): WriteCondition | undefined {
   const { key, uid, assignedCondition: shown } = service
   const wanted = unassignedBecause(service, 'WriteRefused', refusedWriteMessage(reason))
-  return isSaid(shown, wanted) ? undefined : { do: 'write-condition', service: key, uid, type: ADDRESS_ASSIGNED, ...wanted }
+  return isSameCondition(shown, wanted)
+    ? undefined
+    : { do: 'write-condition', service: key, uid, type: ADDRESS_ASSIGNED, ...wanted }
 }
 
 function unassignedBecause({ formerIps }: Pick<ServiceView, 'formerIps'>, reason: string, message: string): ConditionView {

@@ -50,13 +50,13 @@ export interface AllocationFacts extends Pick<AddressFacts, 'services' | 'lbClas
 export interface Intent {
   readonly key: ServiceKey
   /** The Service, or undefined if it was deleted. */
-  readonly view: ServiceView | undefined
+  readonly service: ServiceView | undefined
   /** The addresses that the Service has now (`assignedTo`) and would lose. */
   readonly loses: readonly Ip[]
   /** Whether a claim would be released or left, or a status emptied. */
-  readonly takes: boolean
+  readonly releases: boolean
   /** Whether the addresses in the Service's status would change. */
-  readonly shows: boolean
+  readonly changesStatus: boolean
 }
 
 export interface Plan {
@@ -159,10 +159,10 @@ function askToWithhold(
   if (effects.length === 0) return undefined
   return withhold?.({
     key: service.key,
-    view: service,
+    service,
     loses: assignedTo(index, service).filter((ip) => !ips.includes(ip)),
-    takes: effects.some(takesAway),
-    shows: service.isLoadBalancer && service.ips.join() !== ips.join(),
+    releases: effects.some(takesAway),
+    changesStatus: service.isLoadBalancer && service.ips.join() !== ips.join(),
   })
 }
 
@@ -225,7 +225,7 @@ function clearObstacle(service: ServiceView, decision: Decision, facts: Allocati
   const by = obstacle.holder
   if (services.has(by) && index.serviceOf(by) === undefined) return undefined // The claim may be another installation's.
   const current = { ips: service.ips, pool: service.allocatedFromPool }
-  const withheld = withhold?.({ key: by, view: undefined, loses: [], takes: true, shows: false })
+  const withheld = withhold?.({ key: by, service: undefined, loses: [], releases: true, changesStatus: false })
   if (withheld !== undefined) return keepWithheld(service.key, withheld, current, index)
   index.noteDecided(service.key, undefined, 'Address')
   return {
@@ -264,7 +264,7 @@ function planGone(key: ServiceKey, { index, withhold, now }: AllocationFacts, li
   const claims = index.claimsOf(key).filter((claim) => claimWaitsUntil(claim, key, now) === undefined)
   const effects = releaseClaims(claims, key, index, now, living === undefined ? undefined : { uid: living, isServed: true })
   if (effects.length === 0) return doNothing(key, { decision: 'NotOurs', why: 'ServiceGone' }, index, 'Nothing')
-  const withheld = withhold?.({ key, view: undefined, loses: [], takes: true, shows: false })
+  const withheld = withhold?.({ key, service: undefined, loses: [], releases: true, changesStatus: false })
   const ips = claims.map(({ address }) => address)
   if (withheld !== undefined) return keepWithheld(key, withheld, { ips, pool: claims[0]?.pool }, index)
   return { ...doNothing(key, { decision: 'Cleared', why: 'ServiceGone' }, index, 'Nothing'), effects, frees: true }

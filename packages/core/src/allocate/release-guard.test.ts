@@ -35,7 +35,7 @@ function startGuard(
   const claims = new Map(isClaimed ? claimed : [])
   const index = rebuildAddressIndex({ services, claims, config: configOf(pools), namespaces: new Map(), lbClass: undefined })
   index.useReservations(reserved)
-  const state = { now: 0, confirmed: undefined as string | undefined, judgements: 0 }
+  const state = { now: 0, confirmedToken: undefined as string | undefined, judgements: 0 }
   const guard = new ReleaseGuard({
     services,
     nodes: new Map([['n1', { networks: nodeIps.flatMap((text) => parseCidr(text) ?? []) }]]),
@@ -59,21 +59,21 @@ function startGuard(
       return guard.state.releaseHold?.lost.size ?? 0
     },
     whyKept: (view: ServiceView) =>
-      guard.whyWithheld({ key: view.key, view, loses: view.ips, takes: true, shows: true }, NO_DOUBTS)?.why,
+      guard.whyWithheld({ key: view.key, service: view, loses: view.ips, releases: true, changesStatus: true }, NO_DOUBTS)?.why,
   }
 }
 
 describe('doubts', () => {
   const view = at(1)
   test.each([
-    [{ factsComplete: false }, { takes: true }, 'FactsIncomplete'],
+    [{ factsComplete: false }, { releases: true }, 'FactsIncomplete'],
     [{ factsComplete: false }, { loses: view.ips }, 'FactsIncomplete'],
-    [{ factsComplete: false }, { shows: true }, undefined],
-    [{ otherAllocatorActive: true }, { shows: true }, 'OtherAllocatorActive'],
-    [{ otherAllocatorActive: true }, { takes: true }, undefined],
-    [{}, { view: undefined, loses: view.ips, takes: true }, undefined],
+    [{ factsComplete: false }, { changesStatus: true }, undefined],
+    [{ otherAllocatorActive: true }, { changesStatus: true }, 'OtherAllocatorActive'],
+    [{ otherAllocatorActive: true }, { releases: true }, undefined],
+    [{}, { service: undefined, loses: view.ips, releases: true }, undefined],
   ])('%j with the intent %j: %s', (doubts, more, why) => {
-    const intent = { key: view.key, view, loses: [], takes: false, shows: false, ...more }
+    const intent = { key: view.key, service: view, loses: [], releases: false, changesStatus: false, ...more }
     const { guard } = startGuard([view], { pools: [] })
     expect(guard.whyWithheld(intent, { ...NO_DOUBTS, ...doubts })?.why).toBe(why)
   })
@@ -140,7 +140,7 @@ describe('a held release', () => {
   test('is not evaluated again for each Service, neither before nor after its confirmation', () => {
     const { guard, state, whyKept } = startGuard(six(), { pools: [dmz] })
     expect(new Set(six().map(whyKept))).toEqual(new Set(['MassReleaseHeld']))
-    state.confirmed = guard.state.releaseHold?.token
+    state.confirmedToken = guard.state.releaseHold?.token
     guard.evaluateLosses()
     expect([six().filter(whyKept), state.judgements]).toEqual([[], 2])
   })
@@ -282,10 +282,10 @@ describe('Services that wait for room in their edited reservation', () => {
     const { guard, index, state, countHeld } = startGuard([last, ...queued, leaving], { reserved: [...before, hatch] })
     index.useReservations([...after, hatch])
     expect(countHeld()).toBe(7)
-    state.confirmed = guard.state.releaseHold?.token
+    state.confirmedToken = guard.state.releaseHold?.token
     index.useReservations([...after, reserve('hatch', '192.0.2.1')])
     expect(countHeld()).toBe(8)
-    state.confirmed = guard.state.releaseHold?.token
+    state.confirmedToken = guard.state.releaseHold?.token
     expect(countHeld()).toBe(0)
   })
 

@@ -51,10 +51,10 @@ export class ReleaseGuard {
   }
 
   /** Returns why the planned changes to a Service must wait, or undefined if they may be made. */
-  whyWithheld({ view, loses, takes, shows }: Intent, doubts: Doubts): Withheld | undefined {
-    if (!doubts.factsComplete && (takes || loses.length > 0)) return { why: 'FactsIncomplete' }
-    if (doubts.otherAllocatorActive && shows) return { why: 'OtherAllocatorActive' }
-    return view !== undefined && loses.length > 0 ? this.#whyKept(view) : undefined
+  whyWithheld({ service, loses, releases, changesStatus }: Intent, doubts: Doubts): Withheld | undefined {
+    if (!doubts.factsComplete && (releases || loses.length > 0)) return { why: 'FactsIncomplete' }
+    if (doubts.otherAllocatorActive && changesStatus) return { why: 'OtherAllocatorActive' }
+    return service !== undefined && loses.length > 0 ? this.#whyKept(service) : undefined
   }
 
   /**

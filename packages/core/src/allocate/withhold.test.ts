@@ -45,7 +45,7 @@ test('a withheld change has no effect, and the decision reports it', () => {
   const { decisions, effects: steps } = run(NO, a.key)
   expect(steps.size).toBe(0)
   expect(decisions.get(a.key)).toMatchObject({ decision: 'Refused', refusal: NO, ips: a.ips, pool: 'p' })
-  expect(intents).toMatchObject([{ key: a.key, view: a, loses: a.ips, takes: true, shows: true }])
+  expect(intents).toMatchObject([{ key: a.key, service: a, loses: a.ips, releases: true, changesStatus: true }])
 })
 
 test('so do the claims of a deleted Service', () => {
@@ -53,7 +53,7 @@ test('so do the claims of a deleted Service', () => {
   const { decisions, effects: steps } = run(NO, a.key)
   expect(steps.size).toBe(0)
   expect(decisions.get(a.key)).toMatchObject({ decision: 'Refused', refusal: NO, ips: a.ips, pool: 'p' })
-  expect(intents).toMatchObject([{ key: a.key, view: undefined, takes: true }])
+  expect(intents).toMatchObject([{ key: a.key, service: undefined, releases: true }])
 })
 
 test('the reason is not computed if there is nothing to do', () => {
@@ -65,10 +65,10 @@ test('the reason is not computed if there is nothing to do', () => {
 test('an address moved without a claim is lost, and one that is repaired is not', () => {
   const moved = stage([service({ name: 'a', ips: ['203.0.113.1'], from: 'p' })], [])
   moved.run(undefined, a.key)
-  expect(moved.intents).toMatchObject([{ loses: ['203.0.113.1'], takes: false, shows: true }])
+  expect(moved.intents).toMatchObject([{ loses: ['203.0.113.1'], releases: false, changesStatus: true }])
   const repaired = stage([service({ name: 'a', ips: ['203.0.113.1'], from: 'p' })], [a])
   repaired.run(undefined, a.key)
-  expect(repaired.intents).toMatchObject([{ loses: [], takes: false, shows: true }])
+  expect(repaired.intents).toMatchObject([{ loses: [], releases: false, changesStatus: true }])
 })
 
 test('an address that was planned for it is free for others', () => {

@@ -50,7 +50,7 @@ test('decisions one after the other make the same table as all at once, and so d
         const announcements = [...decisions.values()].flatMap((one) => ('why' in one ? [] : one))
         shared += announcements.flatMap((one) => one.ips).length - new Set(announcements.flatMap((one) => one.ips)).size
         const isAllOther = self !== before
-        const deltas = table.change({ decided: changed, decisions, self, isAllOther })
+        const deltas = table.change({ decided: changed, decisions, self, affectsAll: isAllOther })
         before = self
         const addresses = deltas.map((delta) => (delta.do === 'set' ? delta.entry.address : delta.address))
         expect(new Set(addresses).size).toBe(addresses.length)
@@ -64,7 +64,7 @@ test('decisions one after the other make the same table as all at once, and so d
         const copies = new Map(
           [...decisions].map(([key, one]) => [key, 'why' in one ? one : { ...one, candidates: [...one.candidates] }]),
         )
-        expect(table.change({ decided: [], decisions: copies, self, isAllOther: true })).toEqual([])
+        expect(table.change({ decided: [], decisions: copies, self, affectsAll: true })).toEqual([])
       }
     }),
   )
@@ -85,7 +85,7 @@ function announcements(facts: ReturnType<typeof sampleFacts>) {
 function tableOf(all: readonly Announcement[], self: NodeView): ReadonlyMap<Ip, TableEntry> {
   const table = new LiveTable()
   const decisions = new Map(all.map((one) => [one.service, one]))
-  table.change({ decided: all.map((now) => ({ now, before: undefined })), decisions, self, isAllOther: false })
+  table.change({ decided: all.map((now) => ({ now, before: undefined })), decisions, self, affectsAll: false })
   return table.now
 }
 

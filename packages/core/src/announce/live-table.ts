@@ -14,7 +14,7 @@ export interface TableChange {
   /** The node whose table this is. */
   readonly self: NodeView
   /** The node or the configuration has changed, so every entry must be computed again. */
-  readonly isAllOther: boolean
+  readonly affectsAll: boolean
 }
 
 /**
@@ -32,7 +32,7 @@ export class LiveTable {
   }
 
   /** Updates the table, and returns one delta for each address whose entry has changed. */
-  change({ decided, decisions, self, isAllOther }: TableChange): readonly TableDelta[] {
+  change({ decided, decisions, self, affectsAll }: TableChange): readonly TableDelta[] {
     const servicesByDirtyIp = new Map<Ip, Set<ServiceKey>>()
     const markDirty = (ip: Ip) => {
       const services = servicesByDirtyIp.get(ip) ?? new Set(this.#servicesOf(ip))
@@ -43,7 +43,7 @@ export class LiveTable {
       for (const ip of shownBy(before)) markDirty(ip).delete(now.service)
       for (const ip of shownBy(now)) markDirty(ip).add(now.service)
     }
-    const otherEntries = isAllOther ? [...this.#table.values()].filter(({ address }) => !servicesByDirtyIp.has(address)) : []
+    const otherEntries = affectsAll ? [...this.#table.values()].filter(({ address }) => !servicesByDirtyIp.has(address)) : []
     for (const [ip, services] of servicesByDirtyIp) {
       if (services.size > 1) this.#sharers.set(ip, services)
       else this.#sharers.delete(ip)

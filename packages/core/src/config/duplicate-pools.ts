@@ -8,10 +8,10 @@ import type { Configuration } from '../facts.ts'
 import { byText } from './fault.ts'
 import type { ConfigObject, ConfigObjects, IPAddressPoolSpec } from './objects.ts'
 import { readPools } from './pools.ts'
-import { type Beside, readConfig } from './read-config.ts'
+import { type ConfigContext, readConfig } from './read-config.ts'
 
 /** Returns a text that is equal for pools with the same addresses. A pool with errors equals no other. */
-export function addressesOf(pool: ConfigObject<IPAddressPoolSpec>): string {
+export function addressFingerprint(pool: ConfigObject<IPAddressPoolSpec>): string {
   const { pools, faults } = readPools([pool])
   return faults.length > 0 ? pool.name : pools.flatMap(({ cidrs }) => cidrs.map(cidrText).sort()).join()
 }
@@ -26,12 +26,12 @@ export function addressesOf(pool: ConfigObject<IPAddressPoolSpec>): string {
 export function readWithoutDuplicates(
   objects: ConfigObjects,
   kept: ConfigObjects | undefined,
-  beside: Beside,
+  context: ConfigContext,
 ): Configuration | undefined {
   const oldestFirst = objects.pools.toSorted((a, b) => (a.created ?? 0) - (b.created ?? 0) || byText(a.name, b.name))
-  const pools = [...Map.groupBy(oldestFirst, addressesOf).values()].flatMap((duplicates) => duplicates.slice(0, 1))
+  const pools = [...Map.groupBy(oldestFirst, addressFingerprint).values()].flatMap((duplicates) => duplicates.slice(0, 1))
   if (kept === undefined || describePools(pools) !== describePools(kept.pools)) return undefined
-  const read = readConfig({ ...objects, pools }, beside)
+  const read = readConfig({ ...objects, pools }, context)
   return 'config' in read ? read.config : undefined
 }
 

@@ -1,6 +1,6 @@
 /** Parses and validates L2Advertisements (metallb-compatibility.md#objects). */
 import type { AdvertisementView, PoolView } from '../facts.ts'
-import { anyOf } from './bgp/local-pref.ts'
+import { canonicalSelectors } from './bgp/local-pref.ts'
 import { indexPools, type PoolIndex, readCoveredPools } from './covered-pools.ts'
 import { byText, type ConfigFault, faultAt, itemOf, namesTwice, type Place, quote } from './fault.ts'
 import type { ConfigObject, L2AdvertisementSpec } from './objects.ts'
@@ -94,5 +94,5 @@ function withoutRepeats(advertisements: readonly AdvertisementView[]): readonly 
 
 /** Returns a text that is equal for advertisements with the same nodes, Services and interfaces, in any order. */
 function effectOf({ nodeSelectors, serviceSelectors, interfaces }: AdvertisementView): string {
-  return JSON.stringify([anyOf(nodeSelectors), anyOf(serviceSelectors), interfaces.toSorted(byText)])
+  return JSON.stringify([canonicalSelectors(nodeSelectors), canonicalSelectors(serviceSelectors), interfaces.toSorted(byText)])
 }

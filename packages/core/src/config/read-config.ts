@@ -11,7 +11,7 @@ import { readPools } from './pools.ts'
  * What is needed to read a configuration besides its objects. The nodes show whether two node selectors overlap; without nodes, only
  * equal or empty selectors do.
  */
-export interface Beside extends ClusterNetworks {
+export interface ConfigContext extends ClusterNetworks {
   /** The last valid configuration. Its BGP part stays in force where the new BGP objects have errors. */
   readonly before?: Configuration | undefined
   /** The node of the speaker that reads. Only the BGP objects that apply to this node are validated. */
@@ -28,10 +28,10 @@ export type ConfigRead = {
  * the last valid configuration in force. An error in a BGP object refuses only the BGP part, and only on the nodes that it affects. The
  * order of the objects does not change the result.
  */
-export function readConfig(objects: ConfigObjects, beside: Beside = {}): ConfigRead {
-  const { nodes = new Map(), node, before } = beside
+export function readConfig(objects: ConfigObjects, context: ConfigContext = {}): ConfigRead {
+  const { nodes = new Map(), node, before } = context
   const { pools: written, faults: poolFaults, warnings: poolWarnings } = readPools(objects.pools)
-  const { pools, warnings: clusterWarnings } = poolsInCluster(written, beside)
+  const { pools, warnings: clusterWarnings } = poolsInCluster(written, context)
   const {
     advertisements: l2Advertisements,
     faults: l2Faults,

@@ -9,7 +9,7 @@
  */
 
 import type { ClusterNetworks } from './cluster-networks.ts'
-import { addressesOf } from './duplicate-pools.ts'
+import { addressFingerprint } from './duplicate-pools.ts'
 import { type ConfigFault, type ConfigFaultWord, faultAt, nameNodes, sortFaults } from './fault.ts'
 import type {
   BFDProfileSpec,
@@ -47,7 +47,7 @@ export function validatePool(incoming: ConfigObject<IPAddressPoolSpec>, existing
   const after = { ...existing, pools: upsertByName(existing.pools, incoming) }
   const verdict = validateChange(existing, after, `IPAddressPool/${incoming.name}`)
   const isNew = !existing.pools.some(({ name }) => name === incoming.name)
-  const renamed = isNew ? existing.pools.find((pool) => addressesOf(pool) === addressesOf(incoming)) : undefined
+  const renamed = isNew ? existing.pools.find((pool) => addressFingerprint(pool) === addressFingerprint(incoming)) : undefined
   if (renamed === undefined || verdict.faults.some(({ fault }) => fault !== 'AddressesOverlap')) return verdict
   const what = `IPAddressPool/${renamed.name} has the same addresses: no change of the configuration takes effect until one of the two is deleted`
   const place = { object: `IPAddressPool/${incoming.name}`, field: 'spec.addresses' }

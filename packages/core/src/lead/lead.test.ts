@@ -210,14 +210,14 @@ describe('step by step', () => {
     const { due } = state
     while (state.due < due + 55_000) state = renewed(state, 10)
     expect(state.seconds).toBe(12) // It may stall again.
-    let lastEnd = state.ends
+    let lastEnd = state.writesEndAt
     for (let i = 0; i < 50; i++) {
       const sent = state.due
       const request = stepLead(state, { type: 'tick', now: sent, dice: 0 })[1]
       const stated = request?.do === 'renew' ? request.seconds : 0
       state = renewed(state, 10)
       expect(sent + stated * 1_000).toBeGreaterThan(lastEnd) // No other controller begins before.
-      lastEnd = Math.max(lastEnd, state.ends)
+      lastEnd = Math.max(lastEnd, state.writesEndAt)
     }
     expect(state.seconds).toBe(3)
     expect(state.due - due).toBeGreaterThan(75_000)

@@ -3,9 +3,13 @@
  * and the request to send. The holder renews the Lease. A standby polls it, and takes it when it is free: released, or unchanged for its
  * whole duration since the standby saw it change. Each controller uses its own monotonic clock, and wall clocks are never compared.
  *
- * Three times ensure that only the leader writes. It begins no write from `until` on, which counts from before its renewal was sent,
- * while the wait of a standby counts from after it saw that renewal. It gives up all writes at `ends`, before that wait is over. And it
- * begins none before `from`: if it had to create the Lease, an earlier leader may still be writing, so it waits for a whole duration.
+ * Three times ensure that only the leader writes:
+ *
+ * - It begins no write from `writesUntil` on. That counts from before its renewal was sent, while the wait of a standby counts from
+ *   after it saw that renewal.
+ * - It gives up all writes at `writesEndAt`, before the wait of a standby is over.
+ * - It begins no write before `writesFrom`. If it had to create the Lease, an earlier leader may still be writing, so it waits for a
+ *   whole duration.
  *
  * A short Lease helps only a standby to take over, and each renewal is a write to etcd. So the holder writes the flag `alone` into the
  * Lease, and a standby "objects" by removing it. Without an objection the holder changes to a long Lease, and after one it tries again a
@@ -38,19 +42,19 @@ export interface Lead {
   /** The Lease as we last saw it. It is undefined before the first answer. */
   readonly lease: LeaseView | 'absent' | undefined
   /** When we first saw the Lease in its present version. */
-  readonly since: number
+  readonly seenAt: number
   /** The Lease may have changed without our knowledge, so it must be read before it is written. */
-  readonly doubt: boolean
+  readonly mustRead: boolean
   /** The request that is in flight, and when it was sent. */
-  readonly asking: { readonly request: LeaseRequest; readonly sent: number } | undefined
+  readonly inFlight: { readonly request: LeaseRequest; readonly sent: number } | undefined
   /** When to send the next request, unless one is in flight. */
   readonly due: number
   /** Whether we hold the Lease, as a successful write of ours has shown. */
-  readonly holds: boolean
-  /** A write may begin at `from` or later, and before `until`. Writes in flight are given up at `ends`. */
-  readonly from: number
-  readonly until: number
-  readonly ends: number
+  readonly isHolder: boolean
+  /** A write may begin at `writesFrom` or later, and before `writesUntil`. Writes in flight are given up at `writesEndAt`. */
+  readonly writesFrom: number
+  readonly writesUntil: number
+  readonly writesEndAt: number
   /** The Lease duration that suits the API server's speed. It doubles after a slow answer, and halves after a quick one. */
   readonly seconds: number
   /** Writes under an earlier Lease may be in flight until this time, so no duration that we write may end sooner. */
@@ -78,9 +82,9 @@ export function startLead(me: string, times: LeadTimes, now: number, joins = tru
     times,
     joins,
     lease: undefined,
-    since: now,
-    doubt: true,
-    asking: undefined,
+    seenAt: now,
+    mustRead: true,
+    inFlight: undefined,
     due: now,
     ...NOT_HOLDING,
     seconds: times.shortest,
@@ -95,22 +99,22 @@ const OBJECTION_WITHIN_MS = 5_000
 const SAY_ALONE_AGAIN_MS = 60_000
 const LONG_AGO = Number.NEGATIVE_INFINITY
 const NOT_HOLDING = {
-  holds: false,
-  from: LONG_AGO,
-  until: LONG_AGO,
-  ends: LONG_AGO,
+  isHolder: false,
+  writesFrom: LONG_AGO,
+  writesUntil: LONG_AGO,
+  writesEndAt: LONG_AGO,
   saysAloneAt: LONG_AGO,
   aloneSince: undefined,
 }
 
 /** Whether this controller may begin a write now. Check it immediately before the write is sent. */
-export function mayWrite({ holds, from, until, stopped }: Lead, now: number): boolean {
-  return holds && !stopped && now >= from && now < until
+export function mayWrite({ isHolder, writesFrom, writesUntil, stopped }: Lead, now: number): boolean {
+  return isHolder && !stopped && now >= writesFrom && now < writesUntil
 }
 
 /** Milliseconds after which a write begun now must be given up. */
-export function writeWithin({ ends }: Lead, now: number): number {
-  return Math.max(0, ends - now)
+export function writeWithin({ writesEndAt }: Lead, now: number): number {
+  return Math.max(0, writesEndAt - now)
 }
 
 /** Milliseconds after which a request for the Lease itself counts as lost. */
@@ -123,20 +127,20 @@ export function stepLead(lead: Lead, event: LeadEvent): readonly [Lead, LeaseReq
   if (lead.stopped) return [lead, undefined]
   if (event.type === 'join') return [{ ...lead, joins: true, due: Math.min(lead.due, event.now) }, undefined]
   if (event.type === 'answer') return [handleAnswer(lead, event.answer, event.now, event.dice), undefined]
-  if (lead.asking !== undefined || event.now < lead.due) return [lead, undefined]
+  if (lead.inFlight !== undefined || event.now < lead.due) return [lead, undefined]
   const request = nextRequest(lead, event.now)
-  return [{ ...lead, asking: { request, sent: event.now } }, request]
+  return [{ ...lead, inFlight: { request, sent: event.now } }, request]
 }
 
 function nextRequest(lead: Lead, now: number): LeaseRequest {
-  const { me, joins, lease, since, doubt } = lead
-  if (lease === undefined || doubt || !joins) return { do: 'read' }
+  const { me, joins, lease, seenAt, mustRead } = lead
+  if (lease === undefined || mustRead || !joins) return { do: 'read' }
   const seconds = Math.max(wantedSeconds(lead, now), Math.ceil((lead.coveredUntil - now) / 1_000))
   if (lease === 'absent') return { do: 'create', holder: me, seconds }
   const { version, transitions } = lease
   if (lease.holder === me)
     return { do: 'renew', holder: me, seconds, transitions, version, ...(now >= lead.saysAloneAt && { alone: true }) }
-  if (isFree(lease, since, now)) return { do: 'take', holder: me, seconds, transitions: transitions + 1, version }
+  if (isFree(lease, seenAt, now)) return { do: 'take', holder: me, seconds, transitions: transitions + 1, version }
   return lease.alone ? { do: 'object', version } : { do: 'read' }
 }
 
@@ -153,19 +157,19 @@ function isFree(lease: LeaseView, since: number, now: number): boolean {
 }
 
 function handleAnswer(lead: Lead, answer: LeaseAnswer, now: number, dice: number): Lead {
-  const { asking } = lead
-  if (asking === undefined) return lead
-  const { request, sent } = asking
-  const answered = { ...lead, asking: undefined }
+  const { inFlight } = lead
+  if (inFlight === undefined) return lead
+  const { request, sent } = inFlight
+  const answered = { ...lead, inFlight: undefined }
   if ('failure' in answer) {
     const timedOut = answer.failure === 'lost' && now - sent > lead.seconds * 1_000 * RENEW
-    return { ...(timedOut ? stretched(answered, now) : answered), doubt: true, due: now + retryAfter(lead, dice) }
+    return { ...(timedOut ? stretched(answered, now) : answered), mustRead: true, due: now + retryAfter(lead, dice) }
   }
 
   const { lease } = answer
   // Our own objection changes the version too, but its precondition proves that the holder has not renewed.
   const isUnchanged = request.do === 'object' || sameLease(lead.lease, lease)
-  const seen = { ...answered, lease, since: isUnchanged ? lead.since : now, doubt: false }
+  const seen = { ...answered, lease, seenAt: isUnchanged ? lead.seenAt : now, mustRead: false }
   if (lease === 'absent') return schedulePoll({ ...stopHolding(seen), coveredUntil: endOfDeleted(lead, now) }, now, dice)
   if (lease.holder !== lead.me) {
     const mustObject = lease.alone && lead.joins && request.do === 'read'
@@ -199,11 +203,11 @@ function stopHolding(lead: Lead): Lead {
 
 /** Schedules a standby's next request: the next poll, or the moment when the Lease expires if that comes first. */
 function schedulePoll(lead: Lead, now: number, dice: number): Lead {
-  const { joins, lease, since, times } = lead
+  const { joins, lease, seenAt, times } = lead
   if (!joins) return { ...lead, due: now + times.shortest * 1_000 * RENEW }
   if (typeof lease !== 'object' || lease.holder === '') return { ...lead, due: now }
   const pollAt = now + times.shortest * 1_000 * RENEW * (0.7 + dice * 0.4)
-  const freeAt = since + (lease.seconds + times.shortest * dice * 0.1) * 1_000
+  const freeAt = seenAt + (lease.seconds + times.shortest * dice * 0.1) * 1_000
   return { ...lead, due: Math.min(pollAt, freeAt) }
 }
 
@@ -222,9 +226,9 @@ function afterOwnWrite(
   const firstWriteAt = request.do === 'take' ? now : now + seconds * 1_000
   const held = {
     ...lead,
-    ...(!lead.holds && { holds: true, from: firstWriteAt }),
-    until: sent + durationMs * MAY_WRITE,
-    ends: sent + durationMs * (MAY_WRITE + REQUEST),
+    ...(!lead.isHolder && { isHolder: true, writesFrom: firstWriteAt }),
+    writesUntil: sent + durationMs * MAY_WRITE,
+    writesEndAt: sent + durationMs * (MAY_WRITE + REQUEST),
     coveredUntil: Math.max(lead.coveredUntil, sent + durationMs),
     due: Math.max(now, sent + renewAfter * (0.9 + dice * 0.2)),
   }
@@ -257,5 +261,5 @@ function stop(lead: Lead, now: number, idle: boolean): readonly [Lead, LeaseRequ
   const ended = { ...lead, stopped: true }
   if (stopped || !idle || typeof lease !== 'object' || lease.holder !== me) return [ended, undefined]
   const request: LeaseRequest = { do: 'release', version: lease.version }
-  return [{ ...ended, asking: { request, sent: now } }, request]
+  return [{ ...ended, inFlight: { request, sent: now } }, request]
 }

@@ -1,14 +1,14 @@
 import { describe, expect, test } from '@jest/globals'
 import fc from 'fast-check'
-import { BitTrie, type Born, MAX_BITS } from './bit-trie.ts'
+import { BitTrie, type InitialMask, MAX_BITS } from './bit-trie.ts'
 
 /** The plain reference implementation: a set, and a scan from zero. */
 class Twin {
   readonly #values = new Set<number>()
   readonly #size: number
-  readonly #born: Born
+  readonly #born: InitialMask
 
-  constructor(size: number, born: Born = () => 0) {
+  constructor(size: number, born: InitialMask = () => 0) {
     this.#size = size
     this.#born = born
   }
@@ -45,7 +45,7 @@ const runs = (size: number) =>
     { maxLength: 12 },
   )
 
-const bornSets: readonly Born[] = [() => 0, (leaf) => (leaf % 8 === 0 ? 1 : leaf % 8 === 7 ? 1 << 31 : 0)]
+const bornSets: readonly InitialMask[] = [() => 0, (leaf) => (leaf % 8 === 0 ? 1 : leaf % 8 === 7 ? 1 << 31 : 0)]
 
 describe('BitTrie', () => {
   test('is the set with a scan, for every size and history', () => {

@@ -13,16 +13,16 @@ export const MAX_BITS = 50
  * Returns, as a mask, the integers that are always in the set, for the group of 32 with the number `leaf`. It must not be all ones within
  * the size.
  */
-export type Born = (leaf: number) => number
+export type InitialMask = (leaf: number) => number
 
 const FULL = -1 // 32 ones; masks are signed, so that they stay small integers in the engine
 
 export class BitTrie {
   readonly #size: number
-  readonly #initialMask: Born
+  readonly #initialMask: InitialMask
   readonly #root: Node
 
-  constructor(size: number, initial: Born = () => 0) {
+  constructor(size: number, initial: InitialMask = () => 0) {
     this.#size = size
     this.#initialMask = initial
     let unit = 32

@@ -7,7 +7,7 @@ import type { PoolView } from '../facts.ts'
 import type { Reserved } from '../reserve/reservations.ts'
 import { firstPlace } from '../sorted.ts'
 import { type Span, spanOfCidr, spansMeet } from '../span.ts'
-import { BitTrie, type Born, MAX_BITS } from './bit-trie.ts'
+import { BitTrie, type InitialMask, MAX_BITS } from './bit-trie.ts'
 
 /**
  * One CIDR of a pool. An address in it is given by its offset from the first address. Offsets from 2^50 on are not tracked, and such
@@ -18,9 +18,9 @@ export interface Block {
   /** The index of the block among the pool's blocks of its family. */
   readonly place: number
   /** The reserved ranges, which a search never returns. */
-  readonly reserved: readonly FreeRange[]
+  readonly reserved: readonly OffsetRange[]
   /** The ranges that the cluster itself uses. A search returns them only from the blocks of `onlyUsedByCluster`. */
-  readonly usedByCluster: readonly FreeRange[]
+  readonly usedByCluster: readonly OffsetRange[]
 }
 
 /** An address, given by its block and its offset in that block. */
@@ -35,10 +35,10 @@ export class FreeAddresses {
   /** The indexes (`place`) of the blocks that have no free address. */
   readonly #full: BitTrie
 
-  constructor(blocks: readonly Block[], born?: (cidr: Cidr) => Born) {
+  constructor(blocks: readonly Block[], initialMask?: (cidr: Cidr) => InitialMask) {
     this.#blocks = blocks
     this.#full = new BitTrie(blocks.length)
-    this.#tries = blocks.map(({ cidr }) => new BitTrie(reachOf(cidr), born?.(cidr)))
+    this.#tries = blocks.map(({ cidr }) => new BitTrie(reachOf(cidr), initialMask?.(cidr)))
     for (const { reserved, usedByCluster, place } of blocks) {
       for (const { first, last } of [...reserved, ...usedByCluster]) this.#tries[place]?.addRun(first, last)
       this.#updateFull(place)
@@ -59,7 +59,7 @@ export class FreeAddresses {
     this.#updateFull(place)
   }
 
-  give({ place }: Block, offset: number): void {
+  release({ place }: Block, offset: number): void {
     if (offset >= REACH) return
     this.#tries[place]?.delete(offset)
     this.#updateFull(place)
@@ -79,17 +79,17 @@ function reachOf(cidr: Cidr): number {
 const REACH = 2 ** MAX_BITS
 
 /** A range of offsets in a block, including both ends. Despite the name, its addresses need not be free. */
-export interface FreeRange {
+export interface OffsetRange {
   readonly first: number
   readonly last: number
 }
 
 const WIDE = BigInt(REACH / 2)
-const NONE: readonly FreeRange[] = []
+const NONE: readonly OffsetRange[] = []
 
 /** Converts ascending spans inside a CIDR to ranges of offsets. What lies beyond REACH is dropped. */
-export function runsOf(cidr: Cidr, spans: Iterable<Span>): readonly FreeRange[] {
-  const runs: FreeRange[] = []
+export function runsOf(cidr: Cidr, spans: Iterable<Span>): readonly OffsetRange[] {
+  const runs: OffsetRange[] = []
   for (const { first, last } of spans) {
     const from = Number(first - cidr.first)
     if (from >= REACH) break
@@ -99,7 +99,7 @@ export function runsOf(cidr: Cidr, spans: Iterable<Span>): readonly FreeRange[] 
 }
 
 /** Whether any of the ascending ranges contains the offset. O(log n) */
-export function isInRuns(runs: readonly FreeRange[], offset: number): boolean {
+export function isInRuns(runs: readonly OffsetRange[], offset: number): boolean {
   const run = runs[firstPlace(runs, ({ last }) => last < offset)]
   return run !== undefined && run.first <= offset
 }
@@ -112,7 +112,7 @@ export function usedWithin(cidr: Cidr, { usedByCluster = [] }: Pick<PoolView, 'u
 /** Returns the blocks with `usedByCluster` inverted, so that a search in them finds only the addresses that the cluster itself uses. */
 export function onlyUsedByCluster(blocks: readonly Block[]): readonly Block[] {
   return blocks.map((block) => {
-    const gaps: FreeRange[] = []
+    const gaps: OffsetRange[] = []
     let from = 0
     for (const { first, last } of block.usedByCluster) {
       if (first > from) gaps.push({ first: from, last: first - 1 })

@@ -102,7 +102,7 @@ describe('turns', () => {
       turns.take(block, offset)
       turns.giveBack(block, offset)
     }
-    expect([...turns.back()].map(({ offset }) => offset)).toEqual([1, 2])
+    expect([...turns.released()].map(({ offset }) => offset)).toEqual([1, 2])
     expect(turns.next()?.offset).toBe(0)
   })
 })

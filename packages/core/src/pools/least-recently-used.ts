@@ -32,7 +32,7 @@ export class LeastRecentlyUsed {
   }
 
   /** Yields the released addresses, in the order of their release. */
-  *back(): IterableIterator<Spot> {
+  *released(): IterableIterator<Spot> {
     for (let link = this.#first; link !== undefined; link = link.after) yield link
   }
 
@@ -55,7 +55,7 @@ export class LeastRecentlyUsed {
     this.#last = link
     this.#released.set(nameOf(block, offset), link)
     if (this.#released.size <= this.#max || this.#first === undefined) return
-    this.#neverAssigned.give(this.#first.block, this.#first.offset)
+    this.#neverAssigned.release(this.#first.block, this.#first.offset)
     this.#forget(this.#first)
   }
 

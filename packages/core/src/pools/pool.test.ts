@@ -17,7 +17,7 @@ function take(pools: Pools, address: Ip): void {
 
 function give(pools: Pools, address: Ip): void {
   const home = pools.find(address)
-  home?.pool.give(home.block, home.offset)
+  home?.pool.release(home.block, home.offset)
 }
 
 function only(view: PoolView): { readonly pools: Pools; readonly lowest: (family: Family) => Ip | undefined } {

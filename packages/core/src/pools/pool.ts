@@ -4,7 +4,7 @@ import type { WritePoolStatus } from '../effects.ts'
 import type { PoolView } from '../facts.ts'
 import type { Reserved } from '../reserve/reservations.ts'
 import { type Span, spanOfCidr, spanSize, spansMeet } from '../span.ts'
-import type { Born } from './bit-trie.ts'
+import type { InitialMask } from './bit-trie.ts'
 import {
   type Block,
   FreeAddresses,
@@ -106,8 +106,8 @@ export class Pool {
   }
 
   /** Marks an address as free again. It must have been taken. */
-  give(block: Block, offset: number): void {
-    this.#byFamily[block.cidr.family].give(block, offset)
+  release(block: Block, offset: number): void {
+    this.#byFamily[block.cidr.family].release(block, offset)
   }
 }
 
@@ -123,17 +123,17 @@ class FamilyState {
 
   constructor(view: PoolView, family: Family, reserved: Reserved) {
     const cidrs = view.cidrs.filter((cidr) => cidr.family === family).flatMap((cidr) => splitCidr(cidr, reserved, view))
-    const born = view.avoidBuggyIps && family === 'ipv4' ? endingIn0Or255 : undefined
+    const initialMask = view.avoidBuggyIps && family === 'ipv4' ? endingIn0Or255 : undefined
     this.blocks = cidrs.map((cidr, place) => {
       const spans = [...reserved.within(spanOfCidr(cidr))]
-      for (const span of spans) this.reservedUnused += countable(span, view)
+      for (const span of spans) this.reservedUnused += countAddresses(span, view)
       return { cidr, place, reserved: runsOf(cidr, spans), usedByCluster: runsOf(cidr, usedWithin(cidr, view)) }
     })
-    this.free = new FreeAddresses(this.blocks, born)
+    this.free = new FreeAddresses(this.blocks, initialMask)
     const isUsed = this.blocks.some(({ usedByCluster }) => usedByCluster.length > 0)
-    this.ofCluster = isUsed ? new FreeAddresses(onlyUsedByCluster(this.blocks), born) : undefined
+    this.ofCluster = isUsed ? new FreeAddresses(onlyUsedByCluster(this.blocks), initialMask) : undefined
     this.leastRecentlyUsed =
-      view.order === 'least-recently-used' ? new LeastRecentlyUsed(new FreeAddresses(this.blocks, born)) : undefined
+      view.order === 'least-recently-used' ? new LeastRecentlyUsed(new FreeAddresses(this.blocks, initialMask)) : undefined
   }
 
   take(block: Block, offset: number): void {
@@ -142,10 +142,10 @@ class FamilyState {
     else this.#setOf(block, offset).take(block, offset)
   }
 
-  give(block: Block, offset: number): void {
+  release(block: Block, offset: number): void {
     this.taken--
     if (isInRuns(block.reserved, offset)) this.reservedUnused++
-    else this.#setOf(block, offset).give(block, offset)
+    else this.#setOf(block, offset).release(block, offset)
   }
 
   #setOf(block: Block, offset: number): FreeAddresses {
@@ -158,7 +158,7 @@ function ipAt(spot: Spot | undefined): Ip | undefined {
 }
 
 /** Implements avoidBuggyIPs: for each group of 32 addresses of the CIDR, it masks those that end in .0 or .255. */
-function endingIn0Or255(cidr: Cidr): Born {
+function endingIn0Or255(cidr: Cidr): InitialMask {
   const first = Number(cidr.first & 0xffn)
   return (leaf) => {
     const low = (first + 32 * (leaf & 7)) & 255
@@ -168,7 +168,7 @@ function endingIn0Or255(cidr: Cidr): Born {
 }
 
 /** Counts the addresses of a span, without those that avoidBuggyIPs leaves out. A lone .0 then counts as 0, and not as -1 as in MetalLB. */
-export function countable(span: Span, { avoidBuggyIps }: Pick<PoolView, 'avoidBuggyIps'>): bigint {
+export function countAddresses(span: Span, { avoidBuggyIps }: Pick<PoolView, 'avoidBuggyIps'>): bigint {
   const avoids = avoidBuggyIps && span.family === 'ipv4'
   return spanSize(span) - (avoids ? ending(0n, span) + ending(255n, span) : 0n)
 }
@@ -183,7 +183,7 @@ const MAX_COUNT = 2n ** 63n - 1n
 
 /** How many addresses of a family the pool can give, without those that avoidBuggyIps leaves out. */
 function sizeOf(pool: Pool, family: Family): bigint {
-  return pool.blocks(family).reduce((n, { cidr }) => n + countable(spanOfCidr(cidr), pool.view), 0n)
+  return pool.blocks(family).reduce((n, { cidr }) => n + countAddresses(spanOfCidr(cidr), pool.view), 0n)
 }
 
 function capCount(size: bigint): bigint {

@@ -5,7 +5,7 @@ import { noReservations, type Reserved } from '../reserve/reservations.ts'
 import { firstPlace } from '../sorted.ts'
 import type { Block } from './free-addresses.ts'
 import { Pool } from './pool.ts'
-import { isForSame } from './service-allocation.ts'
+import { admitsSame } from './service-allocation.ts'
 
 /** Where an address lies in the pools. */
 export interface PoolPosition {
@@ -40,7 +40,7 @@ export class Pools {
     const pools = sorted.map((view) => {
       const old = known?.get(view.name)
       if (old === undefined || !hasSameAddresses(old.view, view)) return new Pool(view, reserved)
-      if (!isForSame(old.view.allocation, view.allocation)) this.#withChangedAllocation.add(old)
+      if (!admitsSame(old.view.allocation, view.allocation)) this.#withChangedAllocation.add(old)
       old.view = view
       return old
     })
@@ -59,7 +59,7 @@ export class Pools {
   }
 
   /** Whether a reused pool admits other namespaces or Services than before the edit. */
-  isForOthersNow(pool: Pool): boolean {
+  hasChangedAllocation(pool: Pool): boolean {
     return this.#withChangedAllocation.has(pool)
   }
 
@@ -92,7 +92,7 @@ export class Pools {
   #copyReleaseOrder(pool: Pool, before: Pool | undefined): void {
     if (pool === before) return
     for (const family of ['ipv4', 'ipv6'] as const) {
-      for (const { block, offset } of before?.leastRecentlyUsed(family)?.back() ?? []) {
+      for (const { block, offset } of before?.leastRecentlyUsed(family)?.released() ?? []) {
         const home = this.find(ipFromInt(block.cidr.first + BigInt(offset), family))
         if (home?.pool === pool) pool.leastRecentlyUsed(family)?.giveBack(home.block, home.offset)
       }

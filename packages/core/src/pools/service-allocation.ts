@@ -42,7 +42,7 @@ function anyMatches(selectors: readonly Selector[], labels: Labels): boolean {
 }
 
 /** Whether two serviceAllocations admit the same namespaces and Services. Their priorities may differ. */
-export function isForSame(a: PoolAllocation | undefined, b: PoolAllocation | undefined): boolean {
+export function admitsSame(a: PoolAllocation | undefined, b: PoolAllocation | undefined): boolean {
   return whomText(a) === whomText(b)
 }
 

@@ -2,7 +2,7 @@ import { familyOf, type Ip } from '@clarion/inet'
 import { describe, expect, test } from '@jest/globals'
 import fc from 'fast-check'
 import type { AddressQuotaSpec } from './objects.ts'
-import { countsPool, isAbout, type Quota, QuotaCounts, type QuotaFacts, readQuotas } from './quotas.ts'
+import { appliesTo, countsPool, type Quota, QuotaCounts, type QuotaFacts, readQuotas } from './quotas.ts'
 import { quota } from './testing/objects.ts'
 
 const NAMESPACES = ['a', 'b', 'c']
@@ -46,7 +46,7 @@ function plainCount(one: Quota, held: Holders, bound: Holders): ReadonlyMap<stri
   for (const ip of IPS) {
     if (!countsPool(one, poolOf(ip))) continue
     const all = [...(held.get(ip) ?? []), ...(bound.get(ip) ?? [])]
-    const under = all.filter((name) => isAbout(one, name, LABELS.get(name)) === true)
+    const under = all.filter((name) => appliesTo(one, name, LABELS.get(name)) === true)
     for (const name of new Set(one.scope === 'Together' ? under.map(() => '') : under)) {
       const [four, six] = used.get(name) ?? [0, 0]
       used.set(name, familyOf(ip) === 'ipv4' ? [four + 1, six] : [four, six + 1])
@@ -99,7 +99,7 @@ describe('counters kept by changes', () => {
               [...then].some(([name, now]) => now[side] > limit && now[side] > (before.get(name)?.[side] ?? 0))
             )
           })
-          const refusal = counts.against(ip, poolOf(ip), who, holders)
+          const refusal = counts.whyNotGain(ip, poolOf(ip), who, holders)
           expect(refusal === undefined ? undefined : 'quota' in refusal && refusal.quota).toBe(passed[0]?.name)
         },
       ),
@@ -110,15 +110,21 @@ describe('counters kept by changes', () => {
 test('an address without a holder is refused like any other', () => {
   const read = readQuotas([quota('q', { namespaces: ['a'], ipv4: 1 })])
   const { counts } = play(read, new Map(), [['192.0.2.1' as Ip, new Set(['a'])]])
-  expect(counts.againstAny('web', 'ipv4', 'a')).toEqual({ why: 'QuotaExceeded', quota: 'q', family: 'ipv4', used: 1, limit: 1 })
-  expect(counts.againstAny('web', 'ipv6', 'a')).toBeUndefined()
-  expect(counts.againstAny('web', 'ipv4', 'b')).toBeUndefined()
+  expect(counts.whyNotGainAny('web', 'ipv4', 'a')).toEqual({
+    why: 'QuotaExceeded',
+    quota: 'q',
+    family: 'ipv4',
+    used: 1,
+    limit: 1,
+  })
+  expect(counts.whyNotGainAny('web', 'ipv6', 'a')).toBeUndefined()
+  expect(counts.whyNotGainAny('web', 'ipv4', 'b')).toBeUndefined()
 })
 
 test('a Service waits if the quota selects labels and its namespace is not read yet', () => {
   const read = readQuotas([quota('q', { namespaceSelectors: [{}], ipv4: 1 })])
   const counts = new QuotaCounts({ ...factsOf(read, new Map()), labelsOf: () => undefined })
-  expect(counts.againstAny('web', 'ipv4', 'new')).toEqual({ why: 'NamespaceUnknown', pool: 'web' })
+  expect(counts.whyNotGainAny('web', 'ipv4', 'new')).toEqual({ why: 'NamespaceUnknown', pool: 'web' })
 })
 
 describe('the faults of a quota are named', () => {

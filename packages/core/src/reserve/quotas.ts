@@ -58,7 +58,7 @@ function readQuota(object: QuotaView, nameFaults: readonly ConfigFault[]): Quota
 }
 
 /** Whether the quota applies to a namespace. The answer is `unknown` while it depends on labels that were not read yet. */
-export function isAbout(quota: Quota, namespace: string, labels: Labels | undefined): boolean | 'unknown' {
+export function appliesTo(quota: Quota, namespace: string, labels: Labels | undefined): boolean | 'unknown' {
   if (quota.namespaces.has(namespace)) return true
   if (labels === undefined) return quota.namespaceSelectors.length > 0 ? 'unknown' : false
   return quota.namespaceSelectors.some((selector) => matches(selector, labels))
@@ -151,7 +151,7 @@ export class QuotaCounts {
    * Returns why a namespace may not gain an address, or undefined if its quotas allow it. `held` has the namespaces that already hold the
    * address, and `replaced` the addresses that the Service gives up for it.
    */
-  against(
+  whyNotGain(
     ip: Ip,
     pool: string,
     namespace: string,
@@ -163,7 +163,7 @@ export class QuotaCounts {
   }
 
   /** Returns why a namespace may not gain any unused address of this pool and family, or undefined if its quotas allow one. */
-  againstAny(pool: string, family: Family, namespace: string, replaced: readonly Replaced[] = []): QuotaRefusal | undefined {
+  whyNotGainAny(pool: string, family: Family, namespace: string, replaced: readonly Replaced[] = []): QuotaRefusal | undefined {
     return this.#facts.quotas.length === 0 ? undefined : this.#whyExceeded(pool, family, namespace, new Set(), replaced)
   }
 
@@ -248,7 +248,7 @@ export class QuotaCounts {
     if (cached !== undefined) return cached
     const { quotas, labelsOf } = this.#facts
     const labels = labelsOf(namespace)
-    const answers = quotas.map((quota) => [quota, isAbout(quota, namespace, labels)] as const)
+    const answers = quotas.map((quota) => [quota, appliesTo(quota, namespace, labels)] as const)
     const applying = answers.some(([, applies]) => applies === 'unknown')
       ? ('unknown' as const)
       : answers.flatMap(([quota, applies]) => (applies === true ? quota : []))

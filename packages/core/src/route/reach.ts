@@ -71,13 +71,13 @@ export function createReach(facts: AnnounceFacts, sessions: Sessions): (key: Ser
   const isNobodyDialling = reports.every(({ reason }) => reason === 'PeerDormant')
 
   function reachOf(advertised: Advertised): Reach {
-    const { view, advertisements } = advertised
-    const cacheKey = [view.ips.map(familyOf), advertisements.map(({ name }) => name)].join(' ')
+    const { service, advertisements } = advertised
+    const cacheKey = [service.ips.map(familyOf), advertisements.map(({ name }) => name)].join(' ')
     const ofAllNodes = known.get(cacheKey) ?? reachFrom(facts.nodes.values(), withPolicyCluster(advertised), facts, sessions)
     known.set(cacheKey, ofAllNodes)
-    if (!view.onlyLocalEndpoints || 'why' in ofAllNodes) return ofAllNodes
+    if (!service.onlyLocalEndpoints || 'why' in ofAllNodes) return ofAllNodes
     // With externalTrafficPolicy Local, only the nodes with an endpoint send routes.
-    const names = new Set(facts.endpoints.get(view.key)?.flatMap(({ servingNodes }) => servingNodes))
+    const names = new Set(facts.endpoints.get(service.key)?.flatMap(({ servingNodes }) => servingNodes))
     const serving = [...names].flatMap((name) => facts.nodes.get(name) ?? [])
     const reach = reachFrom(serving, advertised, facts, sessions)
     return 'sentTo' in reach || reach.why === 'NodeNotReady' ? reach : { why: 'NoSessionAtEndpoints' }
@@ -90,11 +90,11 @@ export function createReach(facts: AnnounceFacts, sessions: Sessions): (key: Ser
       const isMoot = advertised.why === 'NoEndpoints' && isNobodyDialling
       return { why: isMoot ? (reports[0]?.reason ?? 'NoSessionReported') : advertised.why }
     }
-    const { view } = advertised
+    const { service } = advertised
     const whole = reachOf(advertised)
-    if ('why' in whole || view.ips.length < 2) return whole
-    const unsent = view.ips.flatMap((ip) => {
-      const alone = reachOf({ ...advertised, view: { ...view, ips: [ip] } })
+    if ('why' in whole || service.ips.length < 2) return whole
+    const unsent = service.ips.flatMap((ip) => {
+      const alone = reachOf({ ...advertised, service: { ...service, ips: [ip] } })
       return 'why' in alone ? { ip, why: alone.why } : []
     })
     return unsent.length === 0 ? whole : { ...whole, unsent }
@@ -103,7 +103,7 @@ export function createReach(facts: AnnounceFacts, sessions: Sessions): (key: Ser
 
 const withPolicyCluster = (advertised: Advertised): Advertised => ({
   ...advertised,
-  view: { ...advertised.view, onlyLocalEndpoints: false },
+  service: { ...advertised.service, onlyLocalEndpoints: false },
 })
 
 /**

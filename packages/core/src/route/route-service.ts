@@ -58,7 +58,7 @@ export function routeService(facts: AnnounceFacts, key: ServiceKey, node: NodeVi
 
 /** A Service with the BGPAdvertisements that cover its pool and select it. This part of the decision is the same on all nodes. */
 export interface Advertised {
-  readonly view: ServiceView
+  readonly service: ServiceView
   readonly pool: string
   readonly advertisements: readonly BgpAdvertisementView[]
 }
@@ -66,32 +66,33 @@ export interface Advertised {
 export function advertiseService(facts: AnnounceFacts, key: ServiceKey): Advertised | NotRouted {
   const checked = checkService(facts, key)
   if ('why' in checked) return checked
-  const { service: view, pool } = checked
+  const { service, pool } = checked
   const advertisements = (facts.config.bgp ?? NO_BGP).advertisements.filter(
-    ({ pools, serviceSelectors }) => pools.has(pool.name) && matchesAny(serviceSelectors, view.labels),
+    ({ pools, serviceSelectors }) => pools.has(pool.name) && matchesAny(serviceSelectors, service.labels),
   )
-  return advertisements.length === 0 ? { service: key, why: 'NoBGPAdvertisement' } : { view, pool: pool.name, advertisements }
+  if (advertisements.length === 0) return { service: key, why: 'NoBGPAdvertisement' }
+  return { service, pool: pool.name, advertisements }
 }
 
 export function routeOnNode(facts: AnnounceFacts, advertised: Advertised, node: NodeView): Routed | NotRouted {
-  const { view, pool, advertisements } = advertised
-  const { key: service, ips, onlyLocalEndpoints } = view
+  const { service, pool, advertisements } = advertised
+  const { key, ips, onlyLocalEndpoints } = service
   const selecting = advertisements.filter(({ nodeSelectors }) => matchesAny(nodeSelectors, node.labels))
-  if (selecting.length === 0) return { service, why: 'NodeNotSelected' }
-  if (isExcluded(node, facts.ignoreExcludeLB)) return { service, why: 'NodeLabeledExcludeBalancers' }
+  if (selecting.length === 0) return { service: key, why: 'NodeNotSelected' }
+  if (isExcluded(node, facts.ignoreExcludeLB)) return { service: key, why: 'NodeLabeledExcludeBalancers' }
   const canReplaceNode = (other: NodeView) => !other.networkUnavailable && 'offers' in routeOnNode(facts, advertised, other)
-  if (node.networkUnavailable && facts.nodes.values().some(canReplaceNode)) return { service, why: 'NodeNetworkUnavailable' }
-  const readyCount = onlyLocalEndpoints ? countReady(facts.endpoints.get(service) ?? [], node.name) : undefined
-  if (onlyLocalEndpoints && readyCount === undefined) return { service, why: 'NoLocalEndpoints' }
+  if (node.networkUnavailable && facts.nodes.values().some(canReplaceNode)) return { service: key, why: 'NodeNetworkUnavailable' }
+  const readyCount = onlyLocalEndpoints ? countReady(facts.endpoints.get(key) ?? [], node.name) : undefined
+  if (onlyLocalEndpoints && readyCount === undefined) return { service: key, why: 'NoLocalEndpoints' }
 
   // With policy Cluster, a cordon announces a drain. With policy Local, the node serves until all its pods terminate.
   const isDraining = onlyLocalEndpoints ? readyCount === 0 : node.unschedulable
   const lowered = Number(node.mayNotForward === true) + Number(isDraining)
   const here = { peers: peersOn(facts.config.bgp ?? NO_BGP, node), ready: readyCount, lowered }
   const offers = selecting.flatMap((advertisement) => ips.flatMap((ip) => offerAddress(ip, advertisement, here)))
-  if (offers.length === 0) return { service, why: 'NoPeer' }
-  if (offers.some((a) => offers.some((b) => conflict(a, b)))) return { service, why: 'ConflictingAdvertisements' }
-  return { service, ips, pool, peers: [...new Set(offers.flatMap(({ peers }) => peers))].sort(), offers: compact(offers) }
+  if (offers.length === 0) return { service: key, why: 'NoPeer' }
+  if (offers.some((a) => offers.some((b) => conflict(a, b)))) return { service: key, why: 'ConflictingAdvertisements' }
+  return { service: key, ips, pool, peers: [...new Set(offers.flatMap(({ peers }) => peers))].sort(), offers: compact(offers) }
 }
 
 export function peersOn({ peers }: BgpConfig, node: Pick<NodeView, 'labels'>): readonly BgpPeerView[] {

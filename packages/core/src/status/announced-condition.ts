@@ -14,7 +14,7 @@
 import { familyOf } from '@clarion/inet'
 import type { Coverage } from '../announce/coverage.ts'
 import { few, readUnanswered, type UnansweredWords, unansweredBecause, unansweredText } from '../announce/unanswered.ts'
-import { ANNOUNCED, isSaid } from '../conditions.ts'
+import { ANNOUNCED, isSameCondition } from '../conditions.ts'
 import type { RemoveCondition, WriteCondition } from '../effects.ts'
 import { type AnnouncingNode, type ConditionView, type EndpointView, isOurs, type ServiceView } from '../facts.ts'
 import { isUnpeered, type Reach } from '../route/reach.ts'
@@ -143,7 +143,7 @@ export function conditionStep(
   const wanted = service.isLoadBalancer ? announcedCondition(service, reports, covered, isDown, reach, slices) : undefined
   if (wanted === undefined)
     return shown === undefined ? undefined : { do: 'remove-condition', service: key, uid, type: ANNOUNCED }
-  if (isSaid(shown, wanted)) return undefined
+  if (isSameCondition(shown, wanted)) return undefined
   return { do: 'write-condition', service: key, uid, type: ANNOUNCED, ...wanted }
 }
 

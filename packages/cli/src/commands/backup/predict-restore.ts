@@ -126,7 +126,7 @@ function describeSuccess(address: Ip, simulated: Simulated, facts: ClusterFacts)
 }
 
 function describeFullQuota(address: Ip, { view: { namespace }, index }: Simulated): string {
-  const full = index.constraints.counts.againstAny(index.poolAt(address)?.name ?? '', familyOf(address), namespace)
+  const full = index.constraints.counts.whyNotGainAny(index.poolAt(address)?.name ?? '', familyOf(address), namespace)
   if (full?.why !== 'QuotaExceeded') return ''
   return `. Its claim counts in the full quota ${full.quota}, but blocks other Services of ${namespace} for only five minutes`
 }

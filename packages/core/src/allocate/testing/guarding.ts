@@ -16,7 +16,7 @@ export class Guarding {
       index,
       lbClass: undefined,
       // No ten seconds pass in a history: delayed releases happen at once (evaluate-losses.test.ts has the delay).
-      lossContext: () => ({ confirmed: facts.confirmed, now: clock?.() ?? 0, hash: sum, delayMs: 0 }),
+      lossContext: () => ({ confirmedToken: facts.confirmed, now: clock?.() ?? 0, hash: sum, delayMs: 0 }),
       wallNow: () => 0,
       onEvaluated: (now, before) => now.releaseHold?.token !== before.releaseHold?.token && changed(),
     })

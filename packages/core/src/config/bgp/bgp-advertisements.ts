@@ -8,7 +8,7 @@ import { readSelectors } from '../selector.ts'
 import { BANDWIDTH, HOST_ROUTES, MED, PREPEND, readAnnotations } from './annotations.ts'
 import type { BgpAdvertisementView } from './bgp-config.ts'
 import { parseCommunity } from './communities.ts'
-import { anyOf, localPrefConflicts, type Placement } from './local-pref.ts'
+import { canonicalSelectors, localPrefConflicts, type Placement } from './local-pref.ts'
 
 type AdvertisementObject = ConfigObject<BGPAdvertisementSpec>
 
@@ -122,7 +122,7 @@ function warnOfRepeats(advertisements: readonly BgpAdvertisementView[]): readonl
     const { name, pools, nodeSelectors, serviceSelectors, isPrependInSpec: _, ...rest } = advertisement
     const poolText = texts.get(pools) ?? JSON.stringify([...pools])
     texts.set(pools, poolText)
-    const effect = JSON.stringify([poolText, anyOf(nodeSelectors), anyOf(serviceSelectors), rest])
+    const effect = JSON.stringify([poolText, canonicalSelectors(nodeSelectors), canonicalSelectors(serviceSelectors), rest])
     const before = firstNameByEffect.get(effect)
     if (before === undefined) firstNameByEffect.set(effect, name)
     if (before === undefined || before === name) return []

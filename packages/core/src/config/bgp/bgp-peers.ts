@@ -7,7 +7,7 @@ import { readSelectors } from '../selector.ts'
 import { DEFAULT_GATEWAY, RESTART_SECONDS, readAnnotations, TAKE_OVER } from './annotations.ts'
 import type { BgpPeerView, PeerTimers } from './bgp-config.ts'
 import type { Placement } from './local-pref.ts'
-import { findClashes, type Seat } from './peer-clashes.ts'
+import { findClashes, type PeerIdentity } from './peer-clashes.ts'
 
 type PeerObject = ConfigObject<BGPPeerSpec>
 
@@ -25,7 +25,7 @@ export function readBgpPeers(
 } {
   const read = objects.toSorted((a, b) => byText(a.name, b.name)).map(readPeer)
   const clashes = findClashes(
-    read.map(({ seat }) => seat),
+    read.map(({ identity }) => identity),
     placement,
   )
   return {
@@ -37,7 +37,7 @@ export function readBgpPeers(
 
 interface Read {
   readonly view: BgpPeerView
-  readonly seat: Seat
+  readonly identity: PeerIdentity
   readonly faults: readonly ConfigFault[]
   readonly warnings: readonly ConfigFault[]
 }
@@ -64,7 +64,16 @@ function readPeer(object: PeerObject): Read {
   const { selectors: nodeSelectors, faults: selectorFaults } = readSelectors(spec.nodeSelectors, at('spec.nodeSelectors'))
   const gateway = annotations.family(DEFAULT_GATEWAY)
   const written = peerIp === undefined ? { interface: link } : { address: peerIp }
-  const seat = { name, nodeSelectors, at: (peerIp ?? peerAddress) || link, gateway, vrf, port, myASN, routerId: routerId ?? '' }
+  const identity = {
+    name,
+    nodeSelectors,
+    at: (peerIp ?? peerAddress) || link,
+    gateway,
+    vrf,
+    port,
+    myASN,
+    routerId: routerId ?? '',
+  }
   const view: BgpPeerView = {
     name,
     myASN,
@@ -90,7 +99,7 @@ function readPeer(object: PeerObject): Read {
   const deprecated = faultAt(at('spec.disableMP'), 'FieldWithoutEffect', 'true', 'disableMP is deprecated and has no effect')
   return {
     view,
-    seat,
+    identity,
     faults: [
       ...checkFieldCombinations(spec, at),
       ...checkPeerLocation(spec, gateway, at),

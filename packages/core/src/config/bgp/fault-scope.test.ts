@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals'
 import { nameNodes } from '../fault.ts'
 import type { BgpObjects } from '../objects.ts'
-import { type Beside, readConfig } from '../read-config.ts'
+import { type ConfigContext, readConfig } from '../read-config.ts'
 import {
   bgpAdvertisementObject as advertisement,
   bgpObjects,
@@ -24,7 +24,7 @@ const objectsWith = (some: Partial<BgpObjects>) => ({
   bgp: bgpObjects({ peers: [TOR_A, TOR_B], advertisements: [ALL], ...some }),
 })
 
-function read(some: Partial<BgpObjects>, beside: Beside = {}) {
+function read(some: Partial<BgpObjects>, beside: ConfigContext = {}) {
   const result = readConfig(objectsWith(some), { nodes, ...beside })
   if ('faults' in result) throw new Error('the pools are refused')
   const { peers = [], advertisements = [] } = result.config.bgp ?? {}
@@ -88,7 +88,7 @@ test('the view of the cluster has the last valid peer of the faulty rack, and th
 
 test('messages name the nodes', () => {
   const incoming = peer('tor-b', { ...IN_B, bfdProfile: 'fast' })
-  const endingOf = (beside: Beside) =>
+  const endingOf = (beside: ConfigContext) =>
     read({ peers: [incoming] }, beside).bgpFaults.map((fault) => nameNodes(fault).message.split('"').at(-1))
   const many = racks({ a: 'a', ...Object.fromEntries([...'1234567'].map((name) => [name, 'b'])) })
   expect([many, racks({ n1: 'a' }), racks({ n2: 'b' })].flatMap((nodes) => endingOf({ nodes }))).toEqual([

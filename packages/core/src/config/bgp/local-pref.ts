@@ -85,7 +85,7 @@ function isConflict(a: BgpAdvertisementView, b: BgpAdvertisementView, families: 
     a.localPref !== b.localPref &&
     sameRoutes(a, b, families) &&
     havePeerInCommon(a.peers, b.peers) &&
-    placement.share(a.nodeSelectors, b.nodeSelectors)
+    placement.haveCommonNode(a.nodeSelectors, b.nodeSelectors)
   )
 }
 
@@ -124,8 +124,8 @@ export class Placement {
    * Whether some node is selected by both lists. While no node is known, that is assumed only if a list is empty or both have the same
    * selector.
    */
-  share(a: readonly Selector[], b: readonly Selector[]): boolean {
-    const [keyA, keyB] = [anyOf(a), anyOf(b)]
+  haveCommonNode(a: readonly Selector[], b: readonly Selector[]): boolean {
+    const [keyA, keyB] = [canonicalSelectors(a), canonicalSelectors(b)]
     if (this.#nodes.size === 0) return keyA.length === 0 || keyB.length === 0 || keyA.some((text) => keyB.includes(text))
     const [nodesA, nodesB] = [this.nodesOf(a), this.nodesOf(b)]
     if (keyA.length === 0 || keyB.length === 0) return nodesA.size > 0 && nodesB.size > 0
@@ -141,7 +141,7 @@ export class Placement {
 
   /** Returns the nodes that match any of the selectors. An empty list selects every node. */
   nodesOf(selectors: readonly Selector[]): ReadonlySet<string> {
-    const key = anyOf(selectors).join('|')
+    const key = canonicalSelectors(selectors).join('|')
     const known = this.#known.get(key)
     if (known !== undefined) return known
     const selected = [...this.#nodes].filter(
@@ -156,10 +156,10 @@ export class Placement {
    * Groups objects by the nodes that they select: each list has the objects of one node, in the order given. Nodes with the same objects
    * share one list.
    */
-  meetings<T extends { readonly nodeSelectors: readonly Selector[] }>(all: readonly T[]): readonly (readonly T[])[] {
+  groupByNode<T extends { readonly nodeSelectors: readonly Selector[] }>(all: readonly T[]): readonly (readonly T[])[] {
     if (this.#nodes.size === 0) return groupBySelector(all)
     const order = new Map(all.map((object, i) => [object, i]))
-    const groups = [...Map.groupBy(all, ({ nodeSelectors }) => anyOf(nodeSelectors).join('|')).values()]
+    const groups = [...Map.groupBy(all, ({ nodeSelectors }) => canonicalSelectors(nodeSelectors).join('|')).values()]
     const byNode = new Map<string, number[]>()
     for (const [i, [sample]] of groups.entries()) {
       for (const node of this.nodesOf(sample?.nodeSelectors ?? [])) {
@@ -179,7 +179,7 @@ export class Placement {
 function groupBySelector<T extends { readonly nodeSelectors: readonly Selector[] }>(
   all: readonly T[],
 ): readonly (readonly T[])[] {
-  const textsOf = all.map(({ nodeSelectors }) => anyOf(nodeSelectors))
+  const textsOf = all.map(({ nodeSelectors }) => canonicalSelectors(nodeSelectors))
   const selectors = new Set(textsOf.flat())
   if (selectors.size === 0) return [all]
   return Array.from(selectors, (text) => all.filter((_, i) => textsOf[i]?.length === 0 || textsOf[i]?.includes(text)))
@@ -188,7 +188,7 @@ function groupBySelector<T extends { readonly nodeSelectors: readonly Selector[]
 /**
  * Returns a list of selectors in canonical form, so that equal results mean the same selection. A list that selects everything is empty.
  */
-export function anyOf(selectors: readonly Selector[]): readonly string[] {
+export function canonicalSelectors(selectors: readonly Selector[]): readonly string[] {
   const texts = selectors.map(({ text }) => text).sort(byText)
   return texts.includes('') ? [] : texts
 }

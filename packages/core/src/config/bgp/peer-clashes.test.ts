@@ -3,7 +3,7 @@ import fc from 'fast-check'
 import { parseSelector, type Selector } from '../selector.ts'
 import { inRack, racks } from '../testing/objects.ts'
 import { Placement } from './local-pref.ts'
-import { findClashes, type Seat } from './peer-clashes.ts'
+import { findClashes, type PeerIdentity } from './peer-clashes.ts'
 
 function selector(...values: string[]): Selector {
   const parsed = parseSelector(inRack(...values))
@@ -26,7 +26,7 @@ const seats = fc.uniqueArray(
 const nodes = fc.constantFrom(racks({}), racks({ n1: 'r1' }), racks({ n1: 'r1', n2: 'r2', n3: 'r3', n4: 'r1' }))
 
 /** The rules of MetalLB's FRR modes, pair by pair. */
-const PAIRS: Readonly<Record<string, (a: Seat, b: Seat) => boolean>> = {
+const PAIRS: Readonly<Record<string, (a: PeerIdentity, b: PeerIdentity) => boolean>> = {
   PeerTwice: (a, b) => a.at !== '' && a.at === b.at && a.vrf === b.vrf && a.port === b.port,
   PeerAddressShared: (a, b) => a.at !== '' && a.at === b.at && a.vrf === b.vrf && a.port !== b.port,
   RouterIDsDiffer: (a, b) => a.routerId !== b.routerId,
@@ -42,7 +42,8 @@ describe('peers that meet on a node', () => {
         const placement = new Placement(nodes)
         const { faults, warnings } = findClashes(all, placement)
         const found = [...faults, ...warnings].filter(({ fault }) => fault === word)
-        const isPair = (a: Seat, b: Seat) => PAIRS[word]?.(a, b) === true && placement.share(a.nodeSelectors, b.nodeSelectors)
+        const isPair = (a: PeerIdentity, b: PeerIdentity) =>
+          PAIRS[word]?.(a, b) === true && placement.haveCommonNode(a.nodeSelectors, b.nodeSelectors)
         const pairs = all.flatMap((b, i) => all.slice(0, i).filter((a) => isPair(a, b)))
         expect(found.length > 0).toBe(pairs.length > 0)
         for (const { object, message } of found) {

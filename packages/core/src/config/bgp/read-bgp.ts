@@ -90,7 +90,7 @@ function echoWithIpv6(
   })
   return echoPeers.flatMap(({ name, bfdProfile = '', nodeSelectors }) => {
     const forPeer = ipv6Advertisements.filter(({ peers }) => peers.size === 0 || peers.has(name))
-    const by = forPeer.find((advertisement) => placement.share(advertisement.nodeSelectors, nodeSelectors)) ?? forPeer[0]
+    const by = forPeer.find((advertisement) => placement.haveCommonNode(advertisement.nodeSelectors, nodeSelectors)) ?? forPeer[0]
     if (by === undefined) return []
     const what = `the profile has echo mode, and IPv6 addresses of IPAddressPool/${by.pool} are advertised to this peer by BGPAdvertisement/${by.name}`
     const fault = faultAt({ object: `BGPPeer/${name}`, field: 'spec.bfdProfile' }, 'EchoWithIPv6', bfdProfile, what)

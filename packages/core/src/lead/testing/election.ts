@@ -68,13 +68,13 @@ export function hold(course: Course): readonly Reign[] {
   const note = (who: number, before: Lead | undefined) => {
     const since = changed[who] ?? 0
     changed[who] = now
-    if (before === undefined || !before.holds) return
-    const from = Math.max(since, trueOf(who, before.from))
-    const until = Math.min(now, trueOf(who, before.until))
+    if (before === undefined || !before.isHolder) return
+    const from = Math.max(since, trueOf(who, before.writesFrom))
+    const until = Math.min(now, trueOf(who, before.writesUntil))
     if (from >= until) return
     const middle = clockOf(who, (from + until) / 2)
     if (!mayWrite(before, middle)) throw new Error('a reign in which nothing may be written')
-    reigns.push({ who, from, until, over: trueOf(who, before.ends) })
+    reigns.push({ who, from, until, over: trueOf(who, before.writesEndAt) })
   }
 
   const step = (who: number, event: Parameters<typeof stepLead>[1]) => {
@@ -84,7 +84,7 @@ export function hold(course: Course): readonly Reign[] {
     note(who, before)
     leads[who] = after
     if (request !== undefined) ask(who, request)
-    if (after.asking === undefined) {
+    if (after.inFlight === undefined) {
       later(Math.max(0, trueOf(who, after.due) - now) + 0.001, who, () =>
         step(who, { type: 'tick', now: clockOf(who), dice: roll() }),
       )

@@ -97,7 +97,7 @@ export function createDecider(options: DeciderOptions): Decider {
       const elected = [...keys].flatMap((key) => decide(facts, key) ?? [])
       const decided = hasOtherCordons ? [...elected, ...applyCordons(facts)] : elected
       const self = facts.nodes.get(node) ?? bareNode(node)
-      const deltas = table.change({ decided, decisions, self, isAllOther: affectsAll || changedNodes.includes(node) })
+      const deltas = table.change({ decided, decisions, self, affectsAll: affectsAll || changedNodes.includes(node) })
       return { deltas, decided }
     },
     decisions: () => decisions,

@@ -71,7 +71,7 @@ function saysOf({ uid, sharingKey, backendKey, ports }: ServiceView, claim: Clai
 
 function checkEveryone(all: IdleCluster): void {
   const { pools, store } = all
-  const restrained = restraintsIn(all)
+  const restrained = constraintsIn(all)
   const had = hadIn(store)
   for (const view of free(all)) {
     const others = had.flatMap(({ ip }) => (mayJoin(view, store.claims.get(ip)) ? [] : ip))
@@ -104,7 +104,7 @@ function checkRests(all: IdleCluster): void {
 
 function restRuleIn(all: IdleCluster, ip: Ip) {
   const pool = all.pools.find((one) => new PlainPool(one).contains(ip))
-  return reservationOf(ip, restraintsIn(all)) === undefined ? pool?.cooldown : undefined
+  return reservationOf(ip, constraintsIn(all)) === undefined ? pool?.cooldown : undefined
 }
 
 function strictlyForOthers({ key, sharingKey, backendKey }: ServiceView, all: IdleCluster): readonly Ip[] {
@@ -115,13 +115,13 @@ function strictlyForOthers({ key, sharingKey, backendKey }: ServiceView, all: Id
   })
 }
 
-function restraintsIn({ store, pools, now }: IdleCluster): Restrained {
+function constraintsIn({ store, pools, now }: IdleCluster): Restrained {
   return { pools, reservations: byAge(store.reservations.objects.values()), quotas: [...store.quotas.values()], now }
 }
 
 /** A reservation that names a pool has as many addresses as it wants, or the pool has none left. */
 function checkChosen(all: IdleCluster): void {
-  const restrained = restraintsIn(all)
+  const restrained = constraintsIn(all)
   const used = new Set(hadIn(all.store).map(({ ip }) => ip))
   for (const { name, spec, chosen } of restrained.reservations) {
     const pool = all.pools.find(({ name }) => name === spec.fromPool?.pool)
