@@ -77,7 +77,7 @@ export const ALLOCATION_MUTANTS: readonly Mutant[] = [
     file: 'packages/core/src/allocate/keep-addresses.ts',
     find: '    const refusal = index.whyNotHold(ip, service)\n',
     replace:
-      '    const refusal = index.whyNotHold(ip, service) ?? index.restraints.counts.whyNotGainAny(pool.name, familyOf(ip), service.namespace)\n',
+      '    const refusal = index.whyNotHold(ip, service) ?? index.constraints.counts.whyNotGainAny(pool.name, familyOf(ip), service.namespace)\n',
     tests: ['packages/core/src/allocate/model-reserved'],
   },
   {
