@@ -56,7 +56,6 @@ export interface Holding extends AddressRecord {
 export class AddressIndex {
   readonly #lbClass: string | undefined
   readonly #waiting = new WaitingServices()
-  /** Reservations and quotas. */
   readonly constraints = new Constraints(() => ({
     pools: this.pools,
     labelsOf: (namespace) => this.labelsOf(namespace),

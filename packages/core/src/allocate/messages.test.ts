@@ -2,7 +2,14 @@ import { describe, expect, test } from '@jest/globals'
 import type { Decision, Refusal } from '../addresses/decision.ts'
 import type { ClaimView } from '../facts.ts'
 import { effectsFor } from './effects.ts'
-import { type AssignedCondition, assignedStep, messagesFor, refusalMessage, refusalMessageFor } from './messages.ts'
+import {
+  type AssignedCondition,
+  assignedStep,
+  messagesFor,
+  refusalMessage,
+  refusalMessageFor,
+  refusedWriteStep,
+} from './messages.ts'
 import { claim, service } from './testing/views.ts'
 
 const web = service({ name: 'web', namespace: 'shop' })
@@ -142,4 +149,20 @@ describe('conditions that are still to be written', () => {
     })
     expect(assignedStep({ ...web, isLoadBalancer: false }, undefined, undefined)).toBeUndefined()
   })
+})
+
+test('the condition of a Service with an address stays while another allocator is active', () => {
+  expect(assignedStep(shown, refused({ why: 'OtherAllocatorActive' }, ips), undefined)).toBeUndefined()
+})
+
+test('a missing backup annotation is written with the condition, if the caller permits that', () => {
+  const unsaved = { ...shown, lacksBackup: true } as const
+  expect(assignedStep(unsaved, kept, undefined, true)).toMatchObject({ service: 'shop/web', backsUp: true })
+  expect(assignedStep(unsaved, kept, undefined)).not.toHaveProperty('backsUp')
+})
+
+test('a refused write is put into the condition once', () => {
+  const step = refusedWriteStep(web, 'denied')
+  expect(step).toMatchObject({ service: 'shop/web', status: 'False', reason: 'WriteRefused' })
+  expect(refusedWriteStep({ ...web, assignedCondition: step }, 'denied')).toBeUndefined()
 })

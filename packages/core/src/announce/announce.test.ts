@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals'
 import fc from 'fast-check'
 import { ip } from '../../../inet/src/testing/addresses.ts'
-import { type Announcement, announce, interfacesOn } from './announce.ts'
+import { type Announcement, announce, interfacesOn, listWanted } from './announce.ts'
 import type { AnnounceFacts } from './facts.ts'
 import { advertisement, cidr, endpoints, node, pool, rank, sampleFacts, selector, service } from './testing/sample-facts.ts'
 
@@ -174,3 +174,16 @@ test('the order of the facts does not change the result', () =>
       expect(announce(sample(names), KEY, rank)).toEqual(announce(sample(names.toReversed()), KEY, rank))
     }),
   ))
+
+test.each([
+  [['d'], ['a']],
+  [['a', 'd'], ['b']],
+  [['a', 'b', 'd'], ['c']],
+])(
+  'with the pods on %j terminating, %j is wanted: a ready pod counts more than a cordon or a missing network',
+  (terminating, wanted) => {
+    // b is cordoned, and c has the condition NetworkUnavailable.
+    const lists = { candidates: ['a', 'b', 'd', 'c'], lasting: ['a', 'd'], unavailable: ['c'], terminating }
+    expect(listWanted(lists)).toEqual(wanted)
+  },
+)

@@ -17,7 +17,7 @@ export interface OwnersLine {
   readonly addresses?: readonly AddressState[] | undefined
   /** The stream no longer names an owner for these addresses. */
   readonly dropped?: readonly string[] | undefined
-  /** A move comes a second time if its outage is measured later. */
+  /** The addresses that have changed their owner. A move is sent a second time if its outage is measured later. */
   readonly moves?: readonly AddressMove[] | undefined
   /** The next line continues this one. */
   readonly more?: boolean | undefined

@@ -112,7 +112,7 @@ export function readSelectors(
   return { selectors: [...selectors.values()], faults }
 }
 
-/** The labels that Kubernetes accepts, from its documentation "Labels and Selectors", section "Syntax and character set". */
+// The syntax of labels, from Kubernetes' documentation "Labels and Selectors", section "Syntax and character set".
 const NAME = /^[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$/
 const NAME_LENGTH = 63
 const SUBDOMAIN = /^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$/ // RFC 1123 §2.1

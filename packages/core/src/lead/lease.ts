@@ -25,7 +25,7 @@ export type LeaseRequest =
       readonly version: string
       readonly alone?: boolean
     }
-  /** A standby removes the holder's `alone`, and changes nothing else. */
+  /** A standby objects to the holder's flag `alone` by removing it, and changes nothing else. */
   | { readonly do: 'object'; readonly version: string }
   | { readonly do: 'release'; readonly version: string }
 

@@ -69,7 +69,7 @@ export interface AddressReservationSpec {
   readonly allow?: readonly AllowSpec[] | undefined
   readonly autoBind?: readonly ServiceName[] | undefined
   readonly autoBindNamespaces?: readonly string[] | undefined
-  /** Milliseconds since the epoch. */
+  /** When the reservation expires, in milliseconds since the epoch. */
   readonly expires?: number | undefined
 }
 
