@@ -76,3 +76,22 @@ test.each([
   await clock.pass(60_000)
   expect(restored).toEqual(expected)
 })
+
+test('a late answer about a deleted object does not cancel its restore, but a new object does', async () => {
+  const clock = virtualClock()
+  const watch = Promise.withResolvers<(text: string) => void>()
+  const client: Follower['client'] = {
+    request: async () => ({ ok: true, body: { metadata: { resourceVersion: '1' }, items: [] } }),
+    watch: ({ line }) => new Promise(() => watch.resolve(line)),
+  }
+  const restorer = new Restorer({ clock, random: () => 0, client }, { path: '/reports', query: {} })
+  const restored: string[] = []
+  const keep = (name: string, version: number) => restorer.keep(name, object(name, version), () => restored.push(name))
+  for (const name of ['late', 'recreated']) keep(name, 5)
+  const sendLine = await watch.promise
+  for (const name of ['late', 'recreated']) sendLine(JSON.stringify({ type: 'DELETED', object: object(name, 5) }))
+  keep('late', 5)
+  keep('recreated', 6)
+  clock.advance(60_000)
+  expect(restored).toEqual(['late'])
+})

@@ -48,7 +48,8 @@ export class Restorer {
 
   /** Keeps the object that the server has answered with, by default with that status. The watch begins with the first one. */
   keep(name: string, object: unknown, restore: () => void, isIntact = hasStatus(at(object, 'status'))): void {
-    this.#gone.delete(name)
+    // The answer to our write can arrive after the watch has reported the object's deletion. Only a new object makes up for that.
+    if (this.#kept.get(name)?.uid !== uidOf(object)) this.#gone.delete(name)
     this.#kept.set(name, { uid: uidOf(object), version: versionOf(object), restore, isIntact })
     if (!this.#isWatching) void this.#reflector.run()
     this.#isWatching = true
