@@ -55,8 +55,9 @@ export interface WriteStatus {
    */
   readonly onlyIfClaimed?: readonly Ip[]
   /**
-   * The addresses that leave the status because the watch cache shows no claim of them for this Service. That cache may be outdated, so
-   * the claims are first read from the API server. If one is Assigned to this uid, the effect is refused with Conflict.
+   * The addresses that leave the status because the watch cache shows that the Service has no claim of them, or is releasing it. That
+   * cache may be outdated, so the claims are first read from the API server. If one is Assigned to this uid, the effect is refused with
+   * Conflict.
    */
   readonly unlessClaimed?: readonly Ip[]
 }

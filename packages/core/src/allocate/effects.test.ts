@@ -31,3 +31,13 @@ test.each([
 ])('only missing parts are written: %s', (_, from, pool, steps) => {
   expect(said(from, pool).map((effect) => effect.do)).toEqual(steps)
 })
+
+test.each([
+  ['is in use', {}, undefined],
+  ['is being released', { phase: 'Releasing' }, [IP]],
+  ['is being left', { holders: [{ service: web.key, uid: web.uid, ports: [], releasing: '7' }] }, [IP]],
+] as const)('the write that takes an address out of the status, if the cached claim %s', (_, state, readAgain) => {
+  const cleared: Decision = { decision: 'Cleared', why: 'NotLoadBalancer' }
+  const { effects } = effectsFor(web, cleared, undefined, index(claim(IP, web, state)), 0)
+  expect(effects.find((effect) => effect.do === 'write-status')?.unlessClaimed).toEqual(readAgain)
+})
