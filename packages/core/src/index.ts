@@ -222,7 +222,14 @@ export { LEAD_TIMES, type LeadTimes, type LeaseAnswer, type LeaseRequest, type L
 export { BLOCKED_NODE_MESSAGE, BLOCKED_NODE_REMEDY, BlockedNodes } from './mark/blocked-nodes.ts'
 export { choosePods, type MarkingScope, type PodChoice } from './mark/choose-pods.ts'
 export type { BackendSlice, MarkingFacts, PodRef } from './mark/facts.ts'
-export { LOSS_VERDICTS, type Loss, Losses, type LossVerdict, type ProbeAnswer, type ProbeTry } from './mark/losses.ts'
+export {
+  LOST_NODE_VERDICTS,
+  type LostNode,
+  LostNodes,
+  type LostNodeVerdict,
+  type ProbeAnswer,
+  type ProbeTry,
+} from './mark/lost-nodes.ts'
 export { findLostNodes, type LostReport, NO_LOST_REPORT } from './mark/report-lost.ts'
 export {
   type BootWait,

@@ -2,7 +2,7 @@
 import type { ChangeWord } from '../../../packages/cli/src/commands/plan/report.ts'
 import type { Refusal } from '../../../packages/core/src/addresses/decision.ts'
 import { OF_NODE, OF_SERVICE } from '../../../packages/core/src/announce/unanswered.ts'
-import type { LOSS_VERDICTS } from '../../../packages/core/src/mark/losses.ts'
+import type { LOST_NODE_VERDICTS } from '../../../packages/core/src/mark/lost-nodes.ts'
 import { WORDS as OF_BGP } from '../../../packages/core/src/route/words.ts'
 import type { Because } from '../../../packages/speaker/src/protocol.ts'
 import { code, sentence, table } from './table.ts'
@@ -90,7 +90,7 @@ const MOVES: Readonly<Record<Because, string>> = {
   AddressClaimed: 'Another machine announced the IP while a speaker stood in.',
 }
 
-type Spared = Exclude<(typeof LOSS_VERDICTS)[number], 'Dead'> | 'LastEndpoint' | 'NamespaceNotListed' | 'WriteFailed'
+type Spared = Exclude<(typeof LOST_NODE_VERDICTS)[number], 'Dead'> | 'LastEndpoint' | 'NamespaceNotListed' | 'WriteFailed'
 
 const SPARED: Readonly<Record<Spared, string>> = {
   TooFewReports:

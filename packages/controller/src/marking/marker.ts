@@ -1,15 +1,15 @@
 /**
  * Marks the pods of a dead node as not ready, long before Kubernetes would. When speakers report a node as lost, the marker probes it by
- * TCP, and core's mark/losses.ts decides. Every replica does this, because the leader may have run on the dead node.
+ * TCP, and core's mark/lost-nodes.ts decides. Every replica does this, because the leader may have run on the dead node.
  *
  * In calm times, when no node is lost, it probes all nodes regularly, to learn which of them it can reach at all.
  */
 import {
   BlockedNodes,
-  LOSS_VERDICTS,
-  type Loss,
-  Losses,
-  type LossVerdict,
+  LOST_NODE_VERDICTS,
+  type LostNode,
+  LostNodes,
+  type LostNodeVerdict,
   type MarkingScope,
   type PodChoice,
   type ProbeAnswer,
@@ -48,7 +48,7 @@ export interface MarkerOptions extends MarkingScope {
 
 export class Marker {
   readonly #options: MarkerOptions
-  readonly #losses: Losses
+  readonly #lostNodes: LostNodes
   readonly #blocked = new BlockedNodes()
   /** The nodes that got their regular probe in the current period of CALM_PROBE_EVERY_MS. */
   readonly #probed = new Set<string>()
@@ -60,8 +60,8 @@ export class Marker {
   constructor(options: MarkerOptions) {
     const { port, clock, metrics } = options
     this.#options = options
-    this.#losses = new Losses(options)
-    for (const verdict of LOSS_VERDICTS) metrics.lostNodeVerdicts.inc({ verdict }, 0)
+    this.#lostNodes = new LostNodes(options)
+    for (const verdict of LOST_NODE_VERDICTS) metrics.lostNodeVerdicts.inc({ verdict }, 0)
     for (const result of POD_RESULTS) metrics.lostNodePods.inc({ result }, 0)
     port.open(() => {
       this.#cancelFollow ??= clock.after(GATHER_MS, () => this.#followFacts())
@@ -84,7 +84,7 @@ export class Marker {
     const { port, clock } = this.#options
     this.#cancelFollow?.()
     this.#cancelFollow = undefined
-    for (const loss of this.#losses.follow(port.facts(), clock.now())) void this.#pursueLoss(loss)
+    for (const lostNode of this.#lostNodes.follow(port.facts(), clock.now())) void this.#pursueLostNode(lostNode)
     this.#probeNodes()
   }
 
@@ -108,7 +108,7 @@ export class Marker {
   }
 
   #noteCalmProbe(node: string, answer: ProbeAnswer): void {
-    this.#losses.noteProbe(node, answer)
+    this.#lostNodes.noteProbe(node, answer)
     this.#blocked.noteProbe(node, answer)
   }
 
@@ -116,26 +116,26 @@ export class Marker {
    * Probes a lost node round after round for as long as speakers report it, because a node may die long after its speaker. Logs and metrics
    * get only the results that differ from the last round.
    */
-  async #pursueLoss(loss: Loss): Promise<void> {
+  async #pursueLostNode(lostNode: LostNode): Promise<void> {
     const { port, clock } = this.#options
-    const stands = () => !this.#isStopped && this.#losses.stands(loss)
+    const stands = () => !this.#isStopped && this.#lostNodes.stands(lostNode)
     const results = new Map<string, PodResult>()
-    let lastVerdict: LossVerdict | undefined
-    if (!loss.isConfirmed) await this.#wait(AWAIT_SECOND_REPORT_MS)
+    let lastVerdict: LostNodeVerdict | undefined
+    if (!lostNode.isConfirmed) await this.#wait(AWAIT_SECOND_REPORT_MS)
     while (stands()) {
-      const tries = this.#losses.findVeto(loss, port.facts()) === undefined ? await this.#probeRound(loss) : []
+      const tries = this.#lostNodes.findVeto(lostNode, port.facts()) === undefined ? await this.#probeRound(lostNode) : []
       this.#followFacts()
       if (!stands()) return
-      const { verdict, pods } = this.#losses.decide(loss, port.facts(), tries, clock.now())
-      if (verdict !== lastVerdict) this.#reportVerdict(loss, verdict)
+      const { verdict, pods } = this.#lostNodes.decide(lostNode, port.facts(), tries, clock.now())
+      if (verdict !== lastVerdict) this.#reportVerdict(lostNode, verdict)
       lastVerdict = verdict
-      await Promise.all(pods.map((choice) => this.#applyChoice(loss, choice, results)))
+      await Promise.all(pods.map((choice) => this.#applyChoice(lostNode, choice, results)))
       await this.#wait(BETWEEN_ROUNDS_MS)
     }
   }
 
   /** Probes the lost node and its reporters. The IPs come from the speakers' pods and never from a report, so a speaker cannot direct them. */
-  #probeRound({ node, reporters }: Loss): Promise<readonly ProbeTry[]> {
+  #probeRound({ node, reporters }: LostNode): Promise<readonly ProbeTry[]> {
     const { port, probe } = this.#options
     const targets = [...port.facts().speakers.values()].filter((pod) => pod.node === node || reporters.includes(pod.node))
     const tryAt = async (ms: number): Promise<ProbeTry> => {
@@ -148,7 +148,7 @@ export class Marker {
     return Promise.all(TRIES_AT_MS.map(tryAt))
   }
 
-  #reportVerdict({ node, reporters }: Loss, verdict: LossVerdict): void {
+  #reportVerdict({ node, reporters }: LostNode, verdict: LostNodeVerdict): void {
     const { log, metrics } = this.#options
     metrics.lostNodeVerdicts.inc({ verdict })
     if (verdict === 'Dead') log.warn('lost node is dead', { node, reporters })
@@ -157,7 +157,7 @@ export class Marker {
 
   /** Marks a pod unless the rules spare it. `results` has the last result for each pod, so that a repeated one is not logged. */
   async #applyChoice(
-    { node, reporters, marked }: Loss,
+    { node, reporters, marked }: LostNode,
     { pod, spared }: PodChoice,
     results: Map<string, PodResult>,
   ): Promise<void> {

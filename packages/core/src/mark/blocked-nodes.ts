@@ -1,6 +1,6 @@
 /** Finds the living nodes that a firewall hides from the controller, so that the operator learns it before a node dies. */
 import type { MarkingFacts } from './facts.ts'
-import { type ProbeAnswer, UNREACHABLE_AFTER_PROBES } from './losses.ts'
+import { type ProbeAnswer, UNREACHABLE_AFTER_PROBES } from './lost-nodes.ts'
 
 export const BLOCKED_NODE_MESSAGE = 'the controller cannot reach its gossip port, so early marking may not work when a node dies'
 export const BLOCKED_NODE_REMEDY =

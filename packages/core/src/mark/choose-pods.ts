@@ -1,4 +1,4 @@
-/** Chooses which pods of a dead node the controller marks as not ready (see losses.ts). */
+/** Chooses which pods of a dead node the controller marks as not ready (see lost-nodes.ts). */
 import type { BackendSlice, MarkingFacts, PodRef } from './facts.ts'
 
 export interface MarkingScope {

@@ -1,4 +1,4 @@
-/** The speaker's half of early marking: which nodes it reports as lost. losses.ts has the controller's half. */
+/** The speaker's half of early marking: which nodes it reports as lost. lost-nodes.ts has the controller's half. */
 
 /**
  * Only this many speakers report a lost node. The controller needs two reports, so one reporter may fail. More would only load the API

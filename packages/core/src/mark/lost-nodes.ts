@@ -2,7 +2,7 @@
  * Early marking takes the pods of a dead node out of their Services, most of a minute before Kubernetes does. Node n3 loses power:
  *
  *     0.35 s   report-lost.ts   the speakers of n1 and n2 hear n3 on no link, and say so in their ConfigurationStates
- *              follow           two reports confirm a loss, and the controller tries the gossip ports of all three nodes
+ *              follow           two reports confirm it, and the controller tries the gossip ports of all three nodes
  *     1.2 s    decide           n1 and n2 have accepted every try, and n3 has answered none: it is dead
  *              choose-pods.ts   its pods get Ready=False, unless a Service would lose its last endpoint
  *
@@ -21,7 +21,7 @@ export const UNREACHABLE_AFTER_PROBES = 2
 const SPARE_AFTER_UNDO_MS = 600_000
 
 /** Every verdict but `Dead` spares all pods of the node. */
-export const LOSS_VERDICTS = [
+export const LOST_NODE_VERDICTS = [
   'Dead',
   'TooFewReports',
   'NodeAnswers',
@@ -31,7 +31,7 @@ export const LOSS_VERDICTS = [
   'MarkUndone',
   'FactsStale',
 ] as const
-export type LossVerdict = (typeof LOSS_VERDICTS)[number]
+export type LostNodeVerdict = (typeof LOST_NODE_VERDICTS)[number]
 
 /** The result of a TCP connection to a node's gossip port. `refused` means that the node's kernel is alive, but no speaker listens. */
 export type ProbeAnswer = 'accepted' | 'refused' | 'silent'
@@ -39,10 +39,10 @@ export type ProbeAnswer = 'accepted' | 'refused' | 'silent'
 export type ProbeTry = ReadonlyMap<string, ProbeAnswer>
 
 /**
- * A node that speakers report as lost. The loss ends when the reports end, or when Kubernetes notices it too. It is replaced by a new
- * loss when it gains or loses its second report.
+ * A node that speakers report as lost. The record ends when the reports end, or when Kubernetes notices the failure too. A new record
+ * replaces it when the node gains or loses its second report.
  */
-export interface Loss {
+export interface LostNode {
   readonly node: string
   /** Enough speakers report the node. */
   readonly isConfirmed: boolean
@@ -55,14 +55,14 @@ export interface Loss {
   isUndone: boolean
 }
 
-export interface LossDecision {
-  readonly verdict: LossVerdict
+export interface LostNodeDecision {
+  readonly verdict: LostNodeVerdict
   readonly pods: readonly PodChoice[]
 }
 
-export class Losses {
+export class LostNodes {
   readonly #scope: MarkingScope
-  readonly #losses = new Map<string, Loss>()
+  readonly #lostNodes = new Map<string, LostNode>()
   readonly #sparedUntil = new Map<string, number>()
   /**
    * For each node, the number of routine probes that it has not answered since its last answer. A node that has never answered has no
@@ -74,35 +74,35 @@ export class Losses {
     this.#scope = scope
   }
 
-  /** Updates the losses from the present facts, and returns the new ones. */
-  follow(facts: MarkingFacts, now: number): readonly Loss[] {
+  /** Updates the lost nodes from the present facts, and returns the new ones. */
+  follow(facts: MarkingFacts, now: number): readonly LostNode[] {
     const { confirmed, reported, speakers } = tallyReports(facts)
     const lost = new Map([...reported].filter(([node]) => facts.nodes.get(node)?.notReady !== true))
-    for (const { node, isConfirmed } of this.#losses.values())
-      if (!lost.has(node) || isConfirmed !== confirmed.has(node)) this.#losses.delete(node)
+    for (const { node, isConfirmed } of this.#lostNodes.values())
+      if (!lost.has(node) || isConfirmed !== confirmed.has(node)) this.#lostNodes.delete(node)
     for (const [node, until] of this.#sparedUntil) if (until <= now) this.#sparedUntil.delete(node)
     for (const node of this.#unanswered.keys()) if (!speakers.has(node) && !facts.nodes.has(node)) this.#unanswered.delete(node)
-    const begun: Loss[] = []
+    const begun: LostNode[] = []
     for (const [node, reporters] of lost) {
       const isConfirmed = confirmed.has(node)
-      const known = this.#losses.get(node)
-      const loss = known ?? { node, isConfirmed, reporters, unready: undefined, marked: new Set(), isUndone: false }
-      if (known === undefined) begun.push(loss)
-      this.#losses.set(node, loss)
-      loss.reporters = reporters
-      this.#noteReadiness(loss, facts, now)
+      const known = this.#lostNodes.get(node)
+      const lostNode = known ?? { node, isConfirmed, reporters, unready: undefined, marked: new Set(), isUndone: false }
+      if (known === undefined) begun.push(lostNode)
+      this.#lostNodes.set(node, lostNode)
+      lostNode.reporters = reporters
+      this.#noteReadiness(lostNode, facts, now)
     }
     return begun
   }
 
-  /** Whether the loss is still current, and has neither ended nor been replaced. */
-  stands = (loss: Loss): boolean => this.#losses.get(loss.node) === loss
+  /** Whether the record is still current, and has neither ended nor been replaced. */
+  stands = (lostNode: LostNode): boolean => this.#lostNodes.get(lostNode.node) === lostNode
 
   /** Records the result of a routine probe. */
   noteProbe(node: string, answer: ProbeAnswer): void {
     const before = this.#unanswered.get(node)
     if (answer !== 'silent') this.#unanswered.set(node, 0)
-    else if (before !== undefined && !this.#losses.get(node)?.isConfirmed) this.#unanswered.set(node, before + 1)
+    else if (before !== undefined && !this.#lostNodes.get(node)?.isConfirmed) this.#unanswered.set(node, before + 1)
   }
 
   #wasReachable(node: string): boolean {
@@ -110,41 +110,41 @@ export class Losses {
   }
 
   /** Returns a verdict against marking that follows from the facts alone, or undefined if the probes must decide. */
-  findVeto(loss: Loss, facts: MarkingFacts): LossVerdict | undefined {
+  findVeto(lostNode: LostNode, facts: MarkingFacts): LostNodeVerdict | undefined {
     const { reported, speakers } = tallyReports(facts)
     if (facts.isStale) return 'FactsStale'
-    if (!loss.isConfirmed) return 'TooFewReports'
-    const unexplained = [...reported.keys()].filter((node) => node === loss.node || !isLeaving(node, facts))
+    if (!lostNode.isConfirmed) return 'TooFewReports'
+    const unexplained = [...reported.keys()].filter((node) => node === lostNode.node || !isLeaving(node, facts))
     const isOverOneThird = 3 * unexplained.length > speakers.size
     if (isOverOneThird) return 'TooManyLost'
-    return loss.isUndone || this.#sparedUntil.has(loss.node) ? 'MarkUndone' : undefined
+    return lostNode.isUndone || this.#sparedUntil.has(lostNode.node) ? 'MarkUndone' : undefined
   }
 
   /**
-   * Decides whether the node is dead, and which pods to mark. Call `follow` with the same facts first, and check that the loss still
+   * Decides whether the node is dead, and which pods to mark. Call `follow` with the same facts first, and check that the record still
    * `stands`.
    */
-  decide(loss: Loss, facts: MarkingFacts, tries: readonly ProbeTry[], now: number): LossDecision {
-    const verdict = this.findVeto(loss, facts) ?? evaluateTries(loss, tries)
+  decide(lostNode: LostNode, facts: MarkingFacts, tries: readonly ProbeTry[], now: number): LostNodeDecision {
+    const verdict = this.findVeto(lostNode, facts) ?? evaluateTries(lostNode, tries)
     if (verdict !== 'Dead') return { verdict, pods: [] }
-    if (!this.#wasReachable(loss.node)) return { verdict: 'UnreachableBefore', pods: [] }
-    loss.unready ??= new Set()
-    this.#noteReadiness(loss, facts, now)
-    const pods = choosePods(loss.node, new Set(tallyReports(facts).reported.keys()), facts, this.#scope)
-    return { verdict, pods: pods.filter(({ pod }) => !loss.marked.has(pod.uid)) }
+    if (!this.#wasReachable(lostNode.node)) return { verdict: 'UnreachableBefore', pods: [] }
+    lostNode.unready ??= new Set()
+    this.#noteReadiness(lostNode, facts, now)
+    const pods = choosePods(lostNode.node, new Set(tallyReports(facts).reported.keys()), facts, this.#scope)
+    return { verdict, pods: pods.filter(({ pod }) => !lostNode.marked.has(pod.uid)) }
   }
 
   /**
    * Notices a pod that becomes ready again, which only a living kubelet can cause. All pods of the node count, not only those that we
    * have marked, because another controller may have marked them first.
    */
-  #noteReadiness(loss: Loss, { slices }: MarkingFacts, now: number): void {
-    const { node, unready } = loss
-    if (unready === undefined || loss.isUndone) return
+  #noteReadiness(lostNode: LostNode, { slices }: MarkingFacts, now: number): void {
+    const { node, unready } = lostNode
+    if (unready === undefined || lostNode.isUndone) return
     const ready = findPods(slices.values(), node, 'ready')
     for (const uid of findPods(slices.values(), node, 'all').keys()) if (!ready.has(uid)) unready.add(uid)
-    loss.isUndone = ready.keys().some((uid) => unready.has(uid))
-    if (loss.isUndone) this.#sparedUntil.set(node, now + SPARE_AFTER_UNDO_MS)
+    lostNode.isUndone = ready.keys().some((uid) => unready.has(uid))
+    if (lostNode.isUndone) this.#sparedUntil.set(node, now + SPARE_AFTER_UNDO_MS)
   }
 }
 
@@ -157,7 +157,7 @@ function isLeaving(node: string, { speakers, nodes }: MarkingFacts): boolean {
  * The node is dead if it was silent in every round, while enough reporters accepted every probe. Their answers prove that the
  * controller's own network works, and that their reports are not left over from dead speakers.
  */
-function evaluateTries({ node, reporters }: Loss, tries: readonly ProbeTry[]): LossVerdict {
+function evaluateTries({ node, reporters }: LostNode, tries: readonly ProbeTry[]): LostNodeVerdict {
   if (tries.some((answers) => answers.get(node) !== 'silent')) return 'NodeAnswers'
   const witnesses = reporters.filter((reporter) => tries.every((answers) => answers.get(reporter) === 'accepted'))
   return tries.length > 0 && witnesses.length >= REPORTS_NEEDED ? 'Dead' : 'ReportersUnreachable'
