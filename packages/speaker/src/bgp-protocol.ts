@@ -9,18 +9,18 @@ import type { BfdProfileView, BgpPeerView } from '@clarion/core'
 export type { DownReason, MessageCounts, SessionState } from '@clarion/bgp/rules'
 export type { BfdStatus, RouteAttributes }
 
-/** A peer that selects this node. `password` is the text itself, also if it comes from a Secret. */
+/** A BGPPeer that selects this node, ready to be dialled. `password` is the password itself, also if it comes from a Secret. */
 export interface ResolvedPeer extends Omit<BgpPeerView, 'nodeSelectors' | 'passwordSecret' | 'bfdProfile'> {
   readonly bfd: BfdProfileView | undefined
-  /** The speaker dials as soon as another daemon's session with this peer has ended, and not 120 s later. */
+  /** If true, the speaker dials as soon as another daemon's session with this peer has ended, instead of waiting 120 s. */
   readonly takeOver: boolean
 }
 
-/** The peers that get a route, by name, each with its attributes. */
+/** Maps the name of each peer that gets a route to the route's attributes for that peer. */
 export type AttributeSet = ReadonlyMap<string, RouteAttributes>
 
 export interface RouteDelta {
-  /** As `cidrText` writes it: `203.0.113.7/32`. */
+  /** The route's prefix in the form that `cidrText` writes, such as `203.0.113.7/32`. */
   readonly prefix: string
   /** An index into `sets` of the same message. undefined withdraws the route from all peers. */
   readonly set: number | undefined
@@ -31,30 +31,37 @@ export type ToBgpWorker = { readonly announcer: 'bgp' } & (
       readonly type: 'routes'
       readonly sets: readonly AttributeSet[]
       readonly deltas: readonly RouteDelta[]
-      /** A large change comes in several messages. */
+      /** A large change is split into several messages. This is true in the last of them. */
       readonly isLast: boolean
     }
-  /** All peers. The worker dials new ones at once, so their routes must come first: End-of-RIB deletes the others at the router. */
+  /**
+   * Replaces the list of peers. The worker dials new peers at once, so their routes must be sent first: End-of-RIB makes a router delete
+   * every route of this node that the new session has not sent.
+   */
   | { readonly type: 'peers'; readonly peers: readonly ResolvedPeer[] }
-  /** Before `leave`: another speaker will follow on this node, so sessions that agreed on graceful restart close silently. */
+  /**
+   * Sent before `leave` if a new speaker will follow on this node. Sessions with graceful restart then close without withdrawing routes.
+   */
   | { readonly type: 'restarting' }
 )
 
-/** A default gateway has a status for each of its next hops. */
+/** The status of one BGP session. A BGPPeer that means "the default gateway" has one session, and one status, for each next hop. */
 export interface PeerStatus extends SessionStatus {
   readonly name: string
-  /** The next hop of this session. A link-local one has its interface: `fe80::1%eth0`. */
+  /**
+   * The next hop that this session dials, if the peer is a default gateway. A link-local address includes its interface: `fe80::1%eth0`.
+   */
   readonly gateway?: string | undefined
   readonly bfd: BfdStatus | undefined
 }
 
-/** The worker dials no next hop of a default gateway, or not all of them. */
+/** A default-gateway peer of which the worker dials no next hop, or not all next hops, with the reason. */
 export interface Undialled {
   readonly name: string
   readonly reason: 'NoGateway' | 'InterfaceMissing' | 'GatewayHasPeer' | 'TooManyGateways'
 }
 
-/** The status of all peers. It comes at once after a change of state, and within a second after a change of counts. */
+/** The worker's report on all peers. It is sent at once when a session changes state, and within a second when only counters change. */
 export interface FromBgpWorker {
   readonly announcer: 'bgp'
   readonly type: 'sessions'

@@ -19,13 +19,13 @@ test.each([
   ['a cordon of the fifth candidate', ENTRY, cordon('e'), false],
   ['a cordon of the fifth uncordoned candidate', cordon('a'), cordon('af'), false],
   ['a cordon of a preferred node', PREFERRING, cordon('j', PREFERRING), false],
-  ['a cordon of the holder', ENTRY, cordon('h'), false],
-  ['the end of a cordon beside a cordoned holder', cordon('fh'), cordon('h'), false],
+  ['a cordon of the link owner', ENTRY, cordon('h'), false],
+  ['the end of a cordon beside a cordoned link owner', cordon('fh'), cordon('h'), false],
   ['a cordon of this node', ENTRY, cordon('i'), false],
   ['a cordon while pods terminate', TERMINATING, cordon('f', TERMINATING), false],
   ['a cordon with another change', ENTRY, { ...cordon('f'), interfaces: ['eth1'] }, false],
   ['the same entry, which is ranked again', PREFERRING, PREFERRING, false],
-])('node i, with h as the holder, judges %s', (_, before, now, isDistant) => {
+])('node i, with h as the link owner, classifies %s', (_, before, now, isDistant) => {
   expect(isDistantCordon(before, now, ['h'], 'i')).toBe(isDistant)
 })
 

@@ -1,34 +1,44 @@
-/** A cordon changes one name in the list `lasting` of every entry. On 1,000 nodes, neither thread should treat that as a new table. */
+/**
+ * Helps both threads to process a cordon cheaply. A table entry lists the nodes that may announce an address (`candidates`), and those of
+ * them that are neither cordoned nor unavailable (`lasting`). So one cordon changes every entry, and on 1,000 nodes that must not cost as
+ * much as a new table.
+ */
 import { sameEntry, sameNames, type TableEntry } from '@clarion/core'
 
-/** The owner of an address and its successors are among so many candidates, unless many nodes have failed. */
-const NEXT_CANDIDATES = 5
+/** The owner of an address and its successors are among this many first candidates, unless many nodes have failed. */
+const LEADING_CANDIDATES = 5
 
-export const differsOnlyInCordons = (before: TableEntry, now: TableEntry): boolean =>
-  sameEntry({ ...before, lasting: now.lasting }, now)
+export const differsOnlyInCordons = (before: TableEntry, after: TableEntry): boolean =>
+  sameEntry({ ...before, lasting: after.lasting }, after)
 
-/** Whether cordons are the only change, and concern neither the next candidates nor this node, while no holder is cordoned. */
-export function isDistantCordon(before: TableEntry, now: TableEntry, linkOwners: readonly string[], self: string): boolean {
-  if (before.lasting === now.lasting || now.terminating !== undefined || !differsOnlyInCordons(before, now)) return false
+/**
+ * Whether an entry has changed only by cordons that cannot move its address: the leading uncordoned candidates are the same, this node's
+ * own cordon is unchanged, and no link owner is or was cordoned.
+ */
+export function isDistantCordon(before: TableEntry, after: TableEntry, linkOwners: readonly string[], self: string): boolean {
+  if (before.lasting === after.lasting || after.terminating !== undefined || !differsOnlyInCordons(before, after)) return false
   const isLasting = ({ candidates, lasting = candidates }: TableEntry, node: string) => lasting.includes(node)
-  const listNext = (entry: TableEntry): readonly string[] => {
+  const listLeading = (entry: TableEntry): readonly string[] => {
     const inOrder = (entry.preferred ?? entry.candidates).values()
-    return [...inOrder.filter((node) => isLasting(entry, node)).take(NEXT_CANDIDATES)]
+    return [...inOrder.filter((node) => isLasting(entry, node)).take(LEADING_CANDIDATES)]
   }
   return (
-    sameNames(listNext(before), listNext(now)) &&
-    isLasting(before, self) === isLasting(now, self) &&
-    linkOwners.every((node) => isLasting(before, node) && isLasting(now, node))
+    sameNames(listLeading(before), listLeading(after)) &&
+    isLasting(before, self) === isLasting(after, self) &&
+    linkOwners.every((node) => isLasting(before, node) && isLasting(after, node))
   )
 }
 
-/** The places of the candidates that `lasting` leaves out. undefined: it is no part of them in their order. */
+/**
+ * Returns the indexes of the candidates that `lasting` omits, such as cordoned ones, or undefined if it is no subsequence of `candidates`.
+ */
 export function findGaps({ candidates, lasting = candidates }: TableEntry): readonly number[] | undefined {
   const gaps: number[] = []
   for (let i = 0; i < candidates.length; i++) if (candidates[i] !== lasting[i - gaps.length]) gaps.push(i)
   return gaps.length + lasting.length === candidates.length ? gaps : undefined
 }
 
+/** The inverse of `findGaps`: returns the entry with `lasting` set to its candidates without those at the given indexes. */
 export function withGaps(entry: TableEntry, gaps: readonly number[]): TableEntry {
   if (gaps.length === 0) return { ...entry, lasting: undefined }
   const lasting = [...entry.candidates]

@@ -66,7 +66,7 @@ export const SPEAKER_FLAGS = {
     parse: text,
     about: 'folder with the gossip key in the file secretkey',
   } as Flag<string>,
-  // The controller's variable: a speaker reads the Secret that the controller creates.
+  // The controller reads the same environment variable, because it creates the Secret that the speakers read.
   'ml-secret-name': {
     env: 'METALLB_ML_SECRET_NAME',
     default: 'memberlist',
@@ -183,7 +183,7 @@ export type SpeakerFlags = ValuesOf<typeof SPEAKER_FLAGS>
 
 const renameMetalLBFlag = (word: string): string => word.replace(/^--?gratuitous-arp-interval(?==|$)/, '--announce-every')
 
-/** The typed flags, or a text to print with its exit code. */
+/** Parses the command line and the environment. Returns the flags, or a text to print and an exit code, as for an invalid flag. */
 export function speakerFlags(version: string, argv: readonly string[], env: NodeJS.ProcessEnv): ParsedValues<SpeakerFlags> {
   const parsed = together('speaker', parseFlags('speaker', version, SPEAKER_FLAGS, argv.map(renameMetalLBFlag), env))
   if ('exit' in parsed || parsed.values['node-name'] !== '') return parsed

@@ -1,10 +1,10 @@
-/** Go's regular expressions (pkg.go.dev/regexp/syntax) for names of links. */
+/** Compiles patterns for interface names. They have the syntax of Go's regular expressions (pkg.go.dev/regexp/syntax), as in MetalLB. */
 import type { NamePattern } from '@clarion/link/rules'
 
-/** Patterns such as `^docker.*` and `^lo$` mean the same in JavaScript. */
+/** Matches simple patterns such as `^docker.*` and `^lo$`, which mean the same in Go and in JavaScript. */
 const PLAIN_NAME = /^\^?[\w-]*(\.\*)?\$?$/
 
-/** Rejects a pattern that Go refuses. re2js costs about 1 MB in each thread, so it is loaded only for a pattern that needs it. */
+/** Compiles a pattern, and rejects if Go would refuse it. re2js costs about 1 MB in each thread, so it is loaded only when needed. */
 export async function compileGoPattern(pattern: string): Promise<NamePattern> {
   if (PLAIN_NAME.test(pattern)) return new RegExp(pattern)
   const { RE2JS } = await import('re2js')

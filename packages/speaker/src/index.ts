@@ -1,6 +1,7 @@
 /**
- * The speaker decides for its node which addresses it could announce, agrees with its peers on one answering node, and answers. It gives no
- * addresses: that is the controller's job. The exports also run on other sockets, clocks and clusters, for simulations and tests.
+ * The speaker runs on each node and announces the IPs that the controller has assigned. It works out which IPs its node could announce,
+ * agrees with the other speakers on one owner for each, and answers. The exports take their sockets, clock and cluster as arguments, so
+ * simulations and tests can run them too.
  */
 
 export { gossipKey } from './main/gossip-key.ts'

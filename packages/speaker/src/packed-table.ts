@@ -1,7 +1,8 @@
 /**
- * The table as it crosses threads. Each entry names every candidate, and postMessage copies each mention of a name: 200,000 strings for 200
- * Services on 1,000 nodes. So a message has each name once, and its entries have numbers. After a cordon only the places of the
- * cordoned candidates cross, so each side remembers the last entries.
+ * Packs table messages, so that they are cheap to copy from the main thread to the worker. Each entry names every candidate node, and
+ * postMessage copies each mention: 200,000 strings for 200 Services on 1,000 nodes. So a packed message has each name once, and refers to
+ * it by a number. After a cordon only the indexes of the cordoned candidates are sent, which is why both threads remember the last
+ * entries.
  */
 import type { TableDelta, TableEntry } from '@clarion/core'
 import type { Ip } from '@clarion/inet'
@@ -16,13 +17,15 @@ type Entry<List> = Omit<TableEntry, NodeList> & { readonly candidates: List } & 
 type Delta<List> = Extract<TableDelta, { do: 'delete' }> | { readonly do: 'set'; readonly entry: Entry<List> }
 type Cordon = { readonly do: 'cordon'; readonly address: Ip; readonly gaps: readonly number[] }
 
-/** Each thread has one, and passes it with every message. */
+/** The last entry sent for each address. Each thread keeps its own map, and passes it to every call of `packMessage` or `unpackMessage`. */
 export type LastEntries = Map<Ip, TableEntry>
 
 interface PackedTable extends Omit<Table, 'deltas'> {
-  /** V8 keeps one copy of each key of objects, so the entries of all messages share their names. */
+  /**
+   * Maps each node's name to its number. The names are object keys, which V8 interns, so the entries of all messages share these strings.
+   */
   readonly numbers: Readonly<Record<string, number>>
-  /** The nodes of all lists in a row. The entries have the lengths of their lists. */
+  /** The node numbers of all lists, concatenated. In `deltas`, each list is replaced by its length. */
   readonly nodes: Uint32Array
   readonly deltas: readonly (Delta<number> | Cordon)[]
 }
@@ -33,12 +36,12 @@ export function packMessage(message: Message, last: LastEntries): PackedMessage 
   if (message.type !== 'table') return message
   const numbers = new Map<string, number>()
   const lists: (readonly string[])[] = []
-  const setAside = (list: readonly string[]): number => {
+  const collectList = (list: readonly string[]): number => {
     lists.push(list)
     return list.length
   }
   const deltas = message.deltas.map((delta) => {
-    const packed = packCordon(delta, last) ?? mapLists(delta, setAside)
+    const packed = packCordon(delta, last) ?? mapLists(delta, collectList)
     remember(delta, last)
     return packed
   })
@@ -86,6 +89,7 @@ function remember(delta: TableDelta, last: LastEntries): void {
   else last.delete(delta.address)
 }
 
+/** Converts each list of nodes in a delta. The lists are visited in a fixed order, on which `PackedTable.nodes` relies. */
 function mapLists<From, To>(delta: Delta<From>, convert: (list: From) => To): Delta<To> {
   if (delta.do === 'delete') return delta
   const { candidates, preferred, lasting, unavailable, terminating, ...rest } = delta.entry

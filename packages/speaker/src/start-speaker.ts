@@ -1,6 +1,6 @@
 /**
- * Starts the two halves of a speaker, and joins them. Only this file turns flags into their options. The program (speaker.ts) and the
- * simulation both begin here, and differ only in their host.
+ * Starts the two halves of a speaker, the main thread and the fast worker, and connects them. Only this file turns flags into their
+ * options. The program (speaker.ts) and the simulation both begin here, and differ only in the SpeakerHost that they pass.
  */
 import { networkInterfaces } from 'node:os'
 import { familyOf } from '@clarion/inet'
@@ -17,15 +17,15 @@ import { rank } from './rank.ts'
 
 const INTERVAL_MS = { fast: 100, steady: 200, fastest: 25 }
 
-type Given = 'namespace' | 'cluster' | 'clock' | 'log' | 'metrics' | 'proxyChecks' | 'keep'
+type PassedToMainThread = 'namespace' | 'cluster' | 'clock' | 'log' | 'metrics' | 'proxyChecks' | 'keep'
 
-export interface SpeakerHost<Pattern> extends Pick<MainThreadOptions, Given> {
+export interface SpeakerHost<Pattern> extends Pick<MainThreadOptions, PassedToMainThread> {
   readonly wallNow: () => number
   readonly nodeChecks?: Omit<NodeChecks, 'family'> | undefined
-  /** These two are the contents of the files that `--exclude-l2` and `--ml-config` name. */
+  /** `exclude` and `gossipConfig` are the contents of the files that `--exclude-l2` and `--ml-config` name. */
   readonly exclude: readonly Pattern[]
   readonly gossipConfig?: Config | undefined
-  /** Returns the function that sends to the worker. The worker may report before it returns. */
+  /** Starts the worker, and returns the function that sends to it. `onReport` may be called before `startWorker` returns. */
   startWorker(options: WorkerOptions<Pattern>, onReport: MainThread['receive']): MainThreadOptions['send']
 }
 
@@ -76,7 +76,7 @@ export function startSpeaker<Pattern>(flags: SpeakerFlags, host: SpeakerHost<Pat
   return { ...main, state: createState(shown), owners, stop }
 }
 
-/** Gossip needs an address to bind, and a way to find the others. */
+/** Whether the flags turn gossip on. It needs an address to bind to, and a pod selector or `--join` to find the other speakers. */
 export const hasGossip = (flags: SpeakerFlags): boolean =>
   flags['ml-bindaddr'] !== undefined && (flags['ml-labels'] !== '' || flags.join.length > 0)
 
@@ -89,8 +89,8 @@ const heartbeatOptions = (flags: SpeakerFlags): HeartbeatOptions => ({
   reportsLostNodes: flags['report-lost-nodes'],
 })
 
-/** A wildcard means every address of this host. */
+/** Returns the addresses on which gossip listens. For a wildcard, those are all addresses of this host. */
 function boundAddresses(bindAddress: string): readonly string[] {
   if (bindAddress !== '0.0.0.0' && bindAddress !== '::') return [bindAddress]
-  return Object.values(networkInterfaces()).flatMap((those) => (those ?? []).map(({ address }) => address))
+  return Object.values(networkInterfaces()).flatMap((addresses) => (addresses ?? []).map(({ address }) => address))
 }

@@ -1,4 +1,4 @@
-/** The interface between the main thread and its announcers. Each announcer serves one protocol, and knows nothing of the other. */
+/** The interface between the main thread and its two announcers, layer 2 and BGP. Neither announcer knows of the other. */
 
 import type { Change, Cluster, ClusterFacts } from '@clarion/cluster'
 import type { Configuration, Effect, RecordEvent, ServiceKey } from '@clarion/core'
@@ -11,16 +11,17 @@ import type { ProxyReadiness } from './proxy/readiness.ts'
 
 export interface AnnouncerOptions {
   readonly node: string
-  /** Our namespace, for messages. */
+  /** The namespace in which Clarion runs. It is used only in messages. */
   readonly namespace?: string
   readonly lbClass: string | undefined
   readonly ignoreExcludeLB: boolean
   readonly cluster: Cluster
   readonly clock: Clock
-  /** Milliseconds since the epoch, for reports. Simulations leave it to the clock. */
+  /** Returns milliseconds since the epoch, for timestamps in reports. Without it, as in simulations, `clock.now` is used. */
   readonly wallNow?: () => number
   readonly log: Log
   readonly metrics: SpeakerMetrics
+  /** Sends a message to the fast worker. */
   readonly send: (message: ToWorker | ToBgpWorker) => void
 }
 
@@ -28,44 +29,49 @@ export interface AnnouncerOptions {
 export interface AnnouncerHost {
   /** The last valid configuration, if there was one. */
   config(): Configuration | undefined
-  /** If the pool of a Service's IPs is gone: the last configuration that had it. */
+  /** If the pool of a Service's IPs has been deleted, returns the last configuration that contained that pool. */
   configWithFormerPool(service: ServiceKey): Configuration | undefined
   /** Whether the present BGP objects have faults. */
   isBgpRefused(): boolean
-  /** A wait of the announcer has ended, so the node's report may be outdated. */
+  /** Updates this node's ConfigurationState after one of the announcer's waits, such as that for the pod network, has ended. */
   reportWait(): void
   /** Writes to the cluster, and logs a failure. */
   perform(effect: Effect): Promise<void>
-  /** The announcer's part of the kept facts has changed. */
+  /** Schedules a save of facts.json (kept-facts.ts), because the announcer's part of it has changed. */
   keepSoon(): void
-  /** It has seen a change before the announcers do. */
+  /** Tells whether kube-proxy is ready to forward. It is updated with each change of the cluster before the announcers are. */
   readonly proxy: Pick<ProxyReadiness, 'isReady' | 'bootWait' | 'waitsFor' | 'onChange'>
 }
 
 export interface Announcer<Kept, Message = FromWorker> {
-  /** Announces from kept facts, because the cluster does not answer. */
+  /** Starts announcing from the facts that the previous speaker saved on disk, because the API server does not answer. */
   begin(kept: KeptFacts, secretKey: Uint8Array | undefined): void
-  /** Decides everything that the changes may affect, and tells the worker. Without a list, everything may have changed. */
+  /** Reconciles whatever the changes may affect, and sends the result to the worker. If `changes` is undefined, reconciles everything. */
   pass(changes: readonly Change[] | undefined, isConfigNew: boolean): void
-  /** A pass has seen the whole cluster, so the worker may act on its table. */
+  /** Lets the worker start announcing. It is called once `pass` has seen the whole cluster. */
   serve(secretKey: Uint8Array | undefined): void
+  /** Handles a report of the worker. */
   receive(message: Message): void
+  /** Returns this announcer's part of the facts to save in facts.json. */
   kept(): Kept
   /** The reasons why the announcer is not ready. */
   missing(): readonly string[]
-  /** SIGTERM has come. Resolves when the worker knows whether a new speaker will follow. */
+  /**
+   * Called on SIGTERM, before the worker is told to leave. Resolves when the worker knows whether a new speaker will follow on this node.
+   */
   prepareLeave(): Promise<void>
   /** Stops the timers, and deletes this node's reports from the cluster. */
   end(): Promise<void>
 }
 
+/** Whether the changes include one of this kind. An undefined list means that everything may have changed. */
 export const hasChangeOf = (changes: readonly Change[] | undefined, kind: Change['kind']): boolean =>
   changes === undefined || changes.some((change) => change.kind === kind)
 
 export const changedServices = (changes: readonly Change[]): ReadonlySet<ServiceKey> =>
   new Set(changes.flatMap((change) => (change.kind === 'service' || change.kind === 'endpoints' ? [change.key] : [])))
 
-/** Records an event on a Service, unless that is deleted. */
+/** Records a Kubernetes Event on a Service, unless the Service has been deleted. */
 export function recordEvent(
   { facts, perform }: Pick<AnnouncerHost, 'perform'> & { readonly facts: Pick<ClusterFacts, 'services'> },
   { service, ...event }: Omit<RecordEvent, 'do' | 'uid'>,

@@ -7,11 +7,11 @@ import type { SpeakerFlags } from '../flags.ts'
 
 export interface ClusterConnection {
   readonly cluster: Cluster
-  /** Decides on access to metrics. A folder has no users. */
+  /** Checks whether a bearer token may read the metrics. It is undefined in folder mode, which has no API server to ask. */
   readonly review: ((token: string) => Promise<MetricsReview>) | undefined
 }
 
-/** What a speaker needs to follow an API server. The simulation passes its own. */
+/** What a speaker needs to watch an API server. The simulation passes its own client, clock and random numbers. */
 export interface ServerHost {
   readonly client: ApiClient
   readonly namespace: string
@@ -21,7 +21,7 @@ export interface ServerHost {
   readonly random: () => number
 }
 
-/** Opens the cluster that the flags name. */
+/** Connects to the source of objects that the flags name: the API server, or a folder of manifests. */
 export async function connectCluster(flags: SpeakerFlags, namespace: string, log: Log): Promise<ClusterConnection> {
   const location = flags.cluster
   if (location.at === 'folder')

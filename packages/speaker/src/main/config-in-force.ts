@@ -1,4 +1,7 @@
-/** The configuration in force. A refused one leaves the last valid one in force, and is reported in log, metrics and ConfigurationState. */
+/**
+ * Holds the configuration that the speaker uses. If a new configuration is invalid, the last valid one stays in force, and the errors are
+ * reported in the log, the metrics and the ConfigurationState.
+ */
 import { isDeepStrictEqual } from 'node:util'
 import type { ClusterFacts } from '@clarion/cluster'
 import {
@@ -28,6 +31,7 @@ interface ConfigContext {
   readonly nodeReport: NodeReport
 }
 
+/** The speaker drops these warnings, because the controller reports them. */
 const LEFT_TO_CONTROLLER: readonly ConfigFault['fault'][] = ['PoolNotAdvertised', 'PoolOnlyBGPAdvertised']
 
 const fieldsOf = ({ message: error, nodes: _, ...place }: ConfigFault) => ({ ...place, error })
@@ -38,9 +42,11 @@ interface ConfigVerdict {
 }
 
 export interface ConfigInForce {
-  /** undefined until a configuration is valid. One without pools is valid. */
+  /** Returns the last valid configuration, or undefined if none has been valid yet. A configuration without pools is valid. */
   now(): Configuration | undefined
+  /** If the pool of a Service's IPs has been deleted, returns the last configuration that contained that pool. */
   withFormerPool(service: ServiceKey): Configuration | undefined
+  /** Validates the objects, and puts them in force if they are valid. Returns their errors and warnings, for `report`. */
   take(objects: ConfigObjects): ConfigVerdict
   isBgpRefused(): boolean
   /** Whether the node's labels have changed since `take`, so that other BGP objects and their faults may apply to it. */
@@ -70,7 +76,7 @@ export function createConfigInForce({ node, facts, bgp, log, metrics, nodeReport
     bgpFaults = read.bgpFaults
     if ('faults' in read) return { faults: read.faults, warnings: [] }
     if (config !== undefined) formerPools.noteChange(config, read.config)
-    // Refused BGP objects without a valid predecessor leave BGP unknown, so routes from kept facts stay.
+    // If the BGP objects are invalid and were never valid, BGP counts as unknown and not as empty, so the routes from facts.json stay.
     config = read.config.bgp === NO_BGP ? { ...read.config, bgp: undefined } : read.config
     return { faults: [], warnings: read.warnings.filter(({ fault }) => !LEFT_TO_CONTROLLER.includes(fault)) }
   }

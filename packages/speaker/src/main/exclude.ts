@@ -1,4 +1,4 @@
-/** `/etc/metallb/excludel2.yaml` (ConfigMap metallb-excludel2): links that never announce. */
+/** Reads `/etc/metallb/excludel2.yaml` (ConfigMap metallb-excludel2), which has patterns for the interfaces that must not announce. */
 import { readFile } from 'node:fs/promises'
 import { DEFAULT_EXCLUDE } from '@clarion/link/rules'
 import { decodeText } from '@clarion/program'
@@ -9,14 +9,14 @@ import { compileGoPattern } from '../go-pattern.ts'
 
 const KEY = 'announcedInterfacesToExclude'
 
-/** Like MetalLB's parser: other scalars become their text, and an empty item is the pattern that matches every name. */
+/** Parses the list as MetalLB does: numbers and booleans become strings, and an empty item becomes the pattern that matches every name. */
 const patterns = z
   .array(z.union([z.string(), z.number(), z.boolean(), z.null()]).transform((item) => String(item ?? '')))
   .nullish()
   .transform((items) => items ?? [])
 const file = z.record(z.string(), z.unknown()).nullable()
 
-/** The default list if there is no file. Throws a sentence for a fault that stops MetalLB's speaker too. */
+/** Returns the file's patterns, or the default list if there is no file. Throws StartRefused for errors that stop MetalLB's speaker too. */
 export async function readExcluded(path: string): Promise<readonly string[]> {
   const bytes = await readFile(path).catch((error: NodeJS.ErrnoException) => {
     if (error.code === 'ENOENT') return undefined
@@ -38,7 +38,7 @@ function patternsIn(text: string, path: string): readonly string[] {
     const [fault] = document?.errors ?? []
     if (fault !== undefined) throw fault
     const entries = Object.entries(file.parse(document?.toJS() ?? null) ?? {})
-    // Go's JSON takes a key in any case.
+    // The key is matched in any letter case, as Go's JSON parser does in MetalLB.
     return patterns.parse(entries.findLast(([key]) => key.toLowerCase() === KEY.toLowerCase())?.[1])
   } catch (error) {
     const why = error instanceof z.ZodError ? `${KEY} must be a list of regular expressions` : String(error)

@@ -1,17 +1,18 @@
 /**
- * The configuration that was in force before this speaker started, as the controller kept it. Pools or advertisements may be gone by now,
- * and a speaker that knew less than its peers would win elections and stay silent.
+ * Reads the controller's copy of the configuration that was in force before this speaker started. Running speakers may still use pools or
+ * advertisements that have been deleted since. A new speaker that did not know them would win elections for their IPs, and stay silent.
  */
 
 import { type Cluster, staleKinds } from '@clarion/cluster'
 import { type ConfigObjects, DELIBERATE_MS } from '@clarion/core'
 import type { Clock, Log } from '@clarion/program'
 
-/** The controller writes it a moment after it has decided that the deletion of advertisements was meant. */
+/** The time that the controller gets to update its copy, after it has decided that advertisements were deleted on purpose. */
 const WRITTEN_MS = 5_000
 /**
- * A failed first read is repeated, but only briefly: neither a damaged copy nor a silent server may keep the speaker from serving. A busy
- * or failing server gets the whole time, because a speaker without the copy does not announce held Services.
+ * A failed first read of the copy is retried only `repeats` times, because neither a damaged copy nor a silent API server may keep the
+ * speaker from serving. Transient errors, as from a busy or failing server, are retried for all of `withinMs`, because without the copy
+ * the speaker does not announce Services whose pool is gone.
  */
 const FIRST_READ = { repeats: 3, everyMs: 1_000, withinMs: 15_000 }
 
@@ -22,8 +23,8 @@ export interface FormerConfigSource {
 }
 
 /**
- * Resolves when enough is known to serve: with the kept configuration, or with undefined if the present one is enough. If there is neither,
- * because the kinds are missing and none was kept, it waits, and the peers continue to serve. It listens to the cluster until it resolves.
+ * Resolves with the controller's copy of the configuration, or with undefined if there is none and the present objects must do. If there
+ * is no copy and the CRDs are missing too, it watches the cluster until they are back. The other speakers keep serving meanwhile.
  */
 export async function findFormerConfig({ cluster, clock, log }: FormerConfigSource): Promise<ConfigObjects | undefined> {
   const wait = (ms: number): Promise<void> => new Promise((over) => clock.after(ms, over))
@@ -42,13 +43,13 @@ export async function findFormerConfig({ cluster, clock, log }: FormerConfigSour
   const former = await read(FIRST_READ.repeats)
   const { pools, l2Advertisements } = cluster.facts.config
   if (former === undefined) {
-    if (isMissing(cluster))
+    if (areCrdsMissing(cluster))
       log.warn('waiting for the configuration: its CRDs are missing, and no copy was kept', { op: 'startup' })
-    while (isMissing(cluster)) await nextChange(cluster)
+    while (areCrdsMissing(cluster)) await nextChange(cluster)
     return undefined
   }
-  const wereMeantToGo = pools.length > 0 && l2Advertisements.length === 0 && former.l2Advertisements.length > 0
-  if (!wereMeantToGo || isMissing(cluster)) return former
+  const onlyAdvertisementsAreGone = pools.length > 0 && l2Advertisements.length === 0 && former.l2Advertisements.length > 0
+  if (!onlyAdvertisementsAreGone || areCrdsMissing(cluster)) return former
   log.info('all advertisements are gone: checking whether they were deleted on purpose', { op: 'startup' })
   await wait(DELIBERATE_MS + WRITTEN_MS)
   return (await read()) ?? former
@@ -63,7 +64,7 @@ function nextChange(cluster: Cluster): Promise<void> {
   })
 }
 
-function isMissing(cluster: Cluster): boolean {
+function areCrdsMissing(cluster: Cluster): boolean {
   return staleKinds(cluster).some(
     ({ kind, why }) => why === 'Missing' && (kind === 'IPAddressPool' || kind === 'L2Advertisement'),
   )

@@ -1,4 +1,6 @@
-/** `/etc/metallb/memberlist/config.json` (ConfigMap metallb-memberlist-config): settings of gossip instead of a profile. */
+/**
+ * Reads `/etc/metallb/memberlist/config.json` (ConfigMap metallb-memberlist-config), whose gossip settings replace the LAN or WAN profile.
+ */
 import { readFile } from 'node:fs/promises'
 import { parseDuration } from '@clarion/core'
 import { decodeText, type Log } from '@clarion/program'
@@ -39,8 +41,8 @@ const SETTINGS = z
   .partial()
 
 /**
- * Undefined if there is no file. Missing settings have the values for a LAN: MetalLB uses 0 for a missing number, and stops for a missing
- * duration. Throws a sentence for an unusable value.
+ * Returns the file's settings, or undefined if there is no file. Throws StartRefused for an invalid value. Missing settings get
+ * memberlist's LAN defaults, whereas MetalLB uses 0 for a missing number, and stops for a missing duration.
  */
 export async function readGossipConfig(path: string, log: Log): Promise<Config | undefined> {
   const bytes = await readFile(path).catch((error: NodeJS.ErrnoException) => {
@@ -48,7 +50,7 @@ export async function readGossipConfig(path: string, log: Log): Promise<Config |
     throw error
   })
   if (bytes === undefined) return undefined
-  const read = SETTINGS.loose().safeParse(parsed(decodeText(bytes), path))
+  const read = SETTINGS.loose().safeParse(parseJson(decodeText(bytes), path))
   if (!read.success) throw new StartRefused(`${path}: ${z.prettifyError(read.error)}`)
   const settings = Object.entries(read.data).filter(([key]) => key in SETTINGS.shape)
   const unknown = Object.keys(read.data).filter((key) => !(key in SETTINGS.shape))
@@ -56,7 +58,7 @@ export async function readGossipConfig(path: string, log: Log): Promise<Config |
   return { ...lanConfig(), ...Object.fromEntries(settings.map(([key, value]) => [nameInConfig(key), value])) }
 }
 
-function parsed(text: string, path: string): unknown {
+function parseJson(text: string, path: string): unknown {
   try {
     return JSON.parse(text)
   } catch (error) {
@@ -64,5 +66,5 @@ function parsed(text: string, path: string): unknown {
   }
 }
 
-/** `TCPTimeout` is `tcpTimeout`, `GossipNodes` is `gossipNodes`. */
+/** Converts a key of the file to memberlist-ts's name: `TCPTimeout` becomes `tcpTimeout`, and `GossipNodes` becomes `gossipNodes`. */
 const nameInConfig = (key: string): string => key.replace(/^(TCP|UDP|.)/, (start) => start.toLowerCase())

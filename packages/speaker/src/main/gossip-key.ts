@@ -1,4 +1,7 @@
-/** The gossip secret and its keys. It comes from the mounted file, as in MetalLB; without one, from the Secret of our namespace. */
+/**
+ * Finds the gossip secret, and derives the keys from it. The secret comes from the mounted file, as in MetalLB, or else from the API
+ * server.
+ */
 import { hash } from 'node:crypto'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -7,13 +10,13 @@ import type { Clock, Log } from '@clarion/program'
 import { deriveGossipKey } from 'memberlist-ts/wire'
 import type { ToWorker } from '../protocol.ts'
 
-/** How often the mounted file is read: a kubelet renews it within two minutes. */
-const LOOK_MS = 10_000
-/** On a new cluster the controller creates the Secret when its pod has started. */
+/** How often the mounted file is read again. The kubelet updates it within two minutes after the Secret has changed. */
+const READ_FILE_EVERY_MS = 10_000
+/** A longer wait for the Secret is logged as a warning. Some wait is normal on a new cluster, where the controller must first create it. */
 const USUAL_WAIT_MS = 60_000
 const AES_128_BYTES = 16
 
-/** The key of Clarion's speakers, and of MetalLB 0.14 to 0.16.1. An empty secret has none, which means no encryption. */
+/** Derives the gossip key as Clarion and MetalLB 0.14 to 0.16.1 do. An empty secret gives no key, which means no encryption. */
 export const gossipKey = (secret: Uint8Array): Uint8Array | undefined => deriveGossipKey(secret)
 
 /**
@@ -24,7 +27,7 @@ export class GossipKeys {
   readonly #send: (message: ToWorker) => void
   #secret: Uint8Array | undefined
   #hasMetalLB = false
-  /** The short keys that the worker has, also those of former secrets, by their text. */
+  /** The 16-byte keys that the worker accepts, including those of former secrets. The map's key is the joined bytes. */
   readonly #shortKeys = new Map<string, Uint8Array>()
 
   constructor(send: (message: ToWorker) => void) {
@@ -66,7 +69,7 @@ export class GossipKeys {
   }
 }
 
-/** The bytes of `secretkey` in the mounted folder; undefined if there is none, as in an optional volume. */
+/** Reads the file `secretkey` in the mounted folder. Returns undefined if the file does not exist, as in an optional volume. */
 export async function readSecret(folder: string): Promise<Uint8Array | undefined> {
   return readFile(join(folder, 'secretkey')).catch((error: NodeJS.ErrnoException) => {
     if (error.code === 'ENOENT') return undefined
@@ -75,23 +78,24 @@ export async function readSecret(folder: string): Promise<Uint8Array | undefined
 }
 
 export interface KeySource {
-  /** The folder of the mounted Secret; empty: none. */
+  /** The folder in which the Secret is mounted, or the empty string if it is not mounted. */
   readonly folder: string
   readonly cluster: { readonly facts: Pick<ClusterFacts, 'gossipSecret'>; readonly onChange: Cluster['onChange'] }
   readonly clock: Clock
   readonly log: Log
-  /** False: only heartbeats are signed with it, and nothing waits for it. */
+  /** Whether gossip is on. If it is off, the secret only signs heartbeats, and the speaker does not wait for it. */
   readonly hasGossip: boolean
 }
 
 /**
- * Resolves with the secret. A speaker that was given a folder is meant to have one and waits for it: on a new cluster the controller makes the
- * Secret while speakers start, and one that joined without would be alone. It then listens to the cluster until it resolves.
+ * Resolves with the gossip secret, or with undefined if there is none. A speaker with gossip and a mount folder is meant to have a
+ * secret, so it watches the cluster until the Secret appears. On a new cluster the controller creates the Secret while the speakers
+ * start, and a speaker that joined without the key would be alone.
  */
 export async function findGossipSecret(source: KeySource): Promise<Uint8Array | undefined> {
   const { folder, cluster, log, hasGossip } = source
-  const there = (folder === '' ? undefined : await readSecret(folder)) ?? cluster.facts.gossipSecret
-  const secret = there ?? (hasGossip && folder !== '' ? await awaitSecret(source) : undefined)
+  const present = (folder === '' ? undefined : await readSecret(folder)) ?? cluster.facts.gossipSecret
+  const secret = present ?? (hasGossip && folder !== '' ? await awaitSecret(source) : undefined)
   if (secret?.length) return secret
   if (hasGossip) log.warn('gossip is not encrypted: no secret was found', { op: 'memberDiscovery' })
   return undefined
@@ -99,7 +103,7 @@ export async function findGossipSecret(source: KeySource): Promise<Uint8Array | 
 
 export interface SecretWatch {
   readonly folder: string
-  /** The known one. */
+  /** The secret that the speaker already uses. */
   readonly secret: Uint8Array
   readonly clock: Clock
   readonly stop: AbortSignal
@@ -109,20 +113,23 @@ export interface SecretWatch {
 /** Reports each new secret in the mounted file from now on. A missing, empty or unreadable file changes nothing. */
 export function watchGossipSecret({ folder, secret, clock, stop, onSecret }: SecretWatch): void {
   let last = secret
-  const look = async () => {
-    const now = await readSecret(folder).catch(() => undefined)
+  const readAgain = async () => {
+    const current = await readSecret(folder).catch(() => undefined)
     if (stop.aborted) return
-    if (now?.length && Buffer.compare(now, last) !== 0) {
-      last = now
-      onSecret(now)
+    if (current?.length && Buffer.compare(current, last) !== 0) {
+      last = current
+      onSecret(current)
     }
-    cancel = clock.after(LOOK_MS, look)
+    cancel = clock.after(READ_FILE_EVERY_MS, readAgain)
   }
-  let cancel = clock.after(LOOK_MS, look)
+  let cancel = clock.after(READ_FILE_EVERY_MS, readAgain)
   stop.addEventListener('abort', () => cancel(), { once: true })
 }
 
-/** Reports when the Secret is missing, and when it is back. The controller then creates it: it may not look for itself. */
+/**
+ * Calls `report` when the gossip Secret goes missing, and when it is back. The controller creates the Secret on such a report, because it
+ * may not be able to watch the Secret itself.
+ */
 export function reportMissingSecret(
   { folder, cluster }: Pick<KeySource, 'folder' | 'cluster'>,
   report: (isMissing: boolean) => void,

@@ -1,6 +1,7 @@
 /**
- * The facts that this speaker needs to answer without the API server: a container that restarts while the server is away continues with
- * them. The file lies in a folder of the pod (an emptyDir), so it is deleted with the pod. It has no key.
+ * Saves and reads facts.json, the "kept facts": what a speaker needs in order to announce without the API server. A container that
+ * restarts while the API server is down continues with them. The file is in an emptyDir, so it is deleted with the pod. It does not
+ * contain the gossip key.
  *
  *     {"version":1,"node":"n1","savedAt":1797963553915,"sha256":"…"}      the first line
  *     {"entries":[…],"clusterUid":"…","peers":["192.0.2.12"]}              the rest, which the sum is of
@@ -15,7 +16,7 @@ import { type KeptBgp, keptBgpSchema } from './bgp/kept-bgp.ts'
 
 const VERSION = 1
 const FILE = 'facts.json'
-/** Twice as much fits into the folder: the last file and the next. */
+/** The limit on the file's size. The folder has room for twice as much, because the old and the new file exist together during a save. */
 const MAX_CHARACTERS = 50e6
 const PIECE_CHARACTERS = 64_000
 const MAX_AGE_MS = 24 * 3_600_000
@@ -25,7 +26,7 @@ export interface KeptFacts {
   readonly clusterUid: string | undefined
   /** Addresses where other speakers may be. */
   readonly peers: readonly string[]
-  /** One of them is MetalLB's. Versions before 0.9 ignore this field. */
+  /** Whether one of the speakers is MetalLB's. Versions before 0.9 ignore this field. */
   readonly hasMetalLB?: boolean | undefined
   /** Versions without BGP ignore this field, so the file's version has not changed. */
   readonly bgp?: KeptBgp | undefined
@@ -34,7 +35,7 @@ export interface KeptFacts {
 /** Why a file of facts is not used. */
 export type FactsRefusal = 'FactsUnreadable' | 'FactsOfOtherVersion' | 'FactsOfOtherNode' | 'FactsTooOld' | 'FactsDamaged'
 
-const head = z.object({ version: z.number(), node: z.string(), savedAt: z.number(), sha256: z.string() })
+const headerSchema = z.object({ version: z.number(), node: z.string(), savedAt: z.number(), sha256: z.string() })
 const address = z.string().transform((text, context): Ip => {
   const ip = parseIp(text)
   if (ip !== undefined) return ip
@@ -42,7 +43,7 @@ const address = z.string().transform((text, context): Ip => {
   return z.NEVER
 })
 const names = z.array(z.string())
-const body = z.object({
+const factsSchema = z.object({
   entries: z.array(
     z.object({
       address,
@@ -63,9 +64,12 @@ const body = z.object({
   bgp: keptBgpSchema.optional().catch(undefined),
 })
 
-const sum = (text: string): string => createHash('sha256').update(text).digest('hex')
+const sha256Of = (text: string): string => createHash('sha256').update(text).digest('hex')
 
-/** Writes in pieces, because each entry names all its candidates: the text has 6 MB for 200 Services on 1,000 nodes. */
+/**
+ * Replaces facts.json atomically. The text is written in pieces, because it can be large: each entry names all its candidates, which makes
+ * 6 MB for 200 Services on 1,000 nodes.
+ */
 export async function writeFacts(folder: string, node: string, facts: KeptFacts, now: number): Promise<void> {
   const firstLine = (sha256: string): string => `${JSON.stringify({ version: VERSION, node, savedAt: now, sha256 })}\n`
   const path = join(folder, FILE)
@@ -73,7 +77,8 @@ export async function writeFacts(folder: string, node: string, facts: KeptFacts,
   let characters = 0
   const file = await open(`${path}.new`, 'w')
   try {
-    await file.writeFile(firstLine(sum('')))
+    // The checksum is not known yet, so a header of the same length is written first, and overwritten at the end.
+    await file.writeFile(firstLine(sha256Of('')))
     for (const piece of inPieces(facts)) {
       characters += piece.length
       if (characters > MAX_CHARACTERS) throw new Error(`more than ${MAX_CHARACTERS / 1e6} MB`)
@@ -102,7 +107,7 @@ function* inPieces({ entries, ...rest }: KeptFacts): Generator<string> {
   yield `${piece}],${JSON.stringify(rest).slice(1)}`
 }
 
-/** undefined: there is no file. */
+/** Reads and validates facts.json. Returns the facts, or the reason why they are refused, or undefined if there is no file. */
 export async function readFacts(
   folder: string,
   node: string,
@@ -111,13 +116,13 @@ export async function readFacts(
   const text = await readFile(join(folder, FILE), 'utf8').catch((error: NodeJS.ErrnoException) => ({ code: error.code }))
   if (typeof text !== 'string') return text.code === 'ENOENT' ? undefined : { refused: 'FactsUnreadable' }
   const end = text.indexOf('\n')
-  const [first, rest] = [head.safeParse(fromJson(text.slice(0, end))), text.slice(end + 1, -1)]
-  if (!first.success) return { refused: 'FactsDamaged' }
-  if (first.data.version !== VERSION) return { refused: 'FactsOfOtherVersion' }
-  if (first.data.sha256 !== sum(rest)) return { refused: 'FactsDamaged' }
-  if (first.data.node !== node) return { refused: 'FactsOfOtherNode' }
-  if (Math.abs(now - first.data.savedAt) > MAX_AGE_MS) return { refused: 'FactsTooOld' }
-  const facts = body.safeParse(fromJson(rest))
+  const [header, rest] = [headerSchema.safeParse(fromJson(text.slice(0, end))), text.slice(end + 1, -1)]
+  if (!header.success) return { refused: 'FactsDamaged' }
+  if (header.data.version !== VERSION) return { refused: 'FactsOfOtherVersion' }
+  if (header.data.sha256 !== sha256Of(rest)) return { refused: 'FactsDamaged' }
+  if (header.data.node !== node) return { refused: 'FactsOfOtherNode' }
+  if (Math.abs(now - header.data.savedAt) > MAX_AGE_MS) return { refused: 'FactsTooOld' }
+  const facts = factsSchema.safeParse(fromJson(rest))
   if (!facts.success) return { refused: 'FactsDamaged' }
   const { entries, clusterUid, peers, hasMetalLB, bgp } = facts.data
   return { entries, clusterUid, peers, hasMetalLB, bgp }
@@ -132,8 +137,9 @@ function fromJson(text: string): unknown {
 }
 
 /**
- * Runs one save at a time, and then only the newest facts that have waited. On a hung disk each save would occupy one of Node's four file
- * threads, and the renewal of the API token needs one too. `save` gets the time at which the facts were true, and must not reject.
+ * Wraps `save` so that only one save runs at a time. Of the facts that arrive meanwhile, only the newest are saved next. Otherwise, on a
+ * hung disk, each save would block one of Node's four file threads, and the renewal of the API token needs one too. `save` gets the time
+ * at which the facts were true, and must not reject.
  */
 export function saveInTurn(save: (facts: KeptFacts, at: number) => Promise<void>): (facts: KeptFacts) => void {
   let waiting: Parameters<typeof save> | undefined

@@ -11,7 +11,10 @@ type LostNodesOptions = Pick<AnnouncerOptions, 'node' | 'cluster' | 'clock' | 'l
 
 const rank = (reporter: string, lost: string): string => hash('sha256', `${reporter}#${lost}`)
 
-/** A verdict brings the heard nodes at once. The counters bring them every second, also for a forgotten node, which returns without a verdict. */
+/**
+ * Returns a handler that updates the report from the list of heard nodes. A `verdict` message brings that list at once. The `counters`
+ * bring it every second, which also covers a node that the worker had forgotten, and that returns without a verdict.
+ */
 export function createLostNodesReporter(
   { node: self, cluster: { facts }, clock, log }: LostNodesOptions,
   nodeReport: NodeReport,

@@ -1,6 +1,7 @@
 /**
- * The speaker's main thread: the cluster's facts go to the fast worker as a table, the worker's reports go to the operator. It may
- * be late without harm. The same in the program and in simulations.
+ * The speaker's main thread. It turns the watched objects into a table of addresses and routes for the fast worker, and turns the
+ * worker's reports into logs, metrics and statuses. Failover does not wait for this thread, so it may run late without harm. The program
+ * and the simulations run this same code.
  */
 
 import { type Change, isRefusal, type ObjectFault, staleKinds } from '@clarion/cluster'
@@ -25,46 +26,47 @@ import { type ProxyChecks, ProxyReadiness } from './proxy/readiness.ts'
 
 export interface MainThreadOptions extends L2Options {
   readonly proxyChecks?: ProxyChecks | undefined
-  /** Without them the node's health is not checked. */
+  /** Access to the host for the node's health checks. If it is undefined, the node's health is not checked. */
   readonly nodeChecks?: NodeChecks | undefined
-  /** false: the speaker ignores all BGP objects. */
+  /** If false, the speaker ignores all BGP objects. */
   readonly bgp?: boolean | undefined
   readonly reportsLostNodes?: boolean | undefined
-  /** Keeps the facts for a speaker that starts while the API server is away. */
+  /** Saves the facts to disk, for a speaker that starts while the API server is down. */
   readonly keep?: ((facts: KeptFacts) => void) | undefined
 }
 
 export interface MainThread {
   receive(message: FromWorker | FromBgpWorker): void
-  /** The cluster does not answer: joins the gossip cluster with the kept facts. `serve` follows when it does. */
+  /** Starts announcing from the facts saved on disk, because the API server does not answer. `serve` follows when it does. */
   begin(kept: KeptFacts, secret: Uint8Array | undefined): void
   /**
-   * The cluster is synced: processes all facts, then the changes, and makes the worker join the gossip cluster. `former`: the configuration
-   * that was in force before this speaker started. It begins with that one, and changes to the present one as if it had never stopped.
+   * Called when the watch cache is synced. Reconciles everything, follows all later changes, and makes the worker join the gossip
+   * cluster. `former` is the configuration that was in force before this speaker started. The speaker applies it first and then the
+   * present one, so that it ends up in the same state as speakers that kept running.
    */
   serve(secret: Uint8Array | undefined, former?: ConfigObjects): void
-  /** The Secret was replaced: its keys are the newest from now on. */
+  /** Switches to the keys of a replaced gossip Secret. */
   newGossipSecret(secret: Uint8Array): void
   /** Writes into the ConfigurationState whether the gossip Secret is missing. It may come before `serve`. */
   reportGossipSecret(isMissing: boolean): void
-  /** The reasons why it is not ready: words. */
+  /** Returns the reasons why the speaker is not ready, such as `NotSynced`. The list is empty when it is ready. */
   missing(): readonly string[]
   decisions(): ReadonlyMap<ServiceKey, AnnouncementDecision>
   /** Why no node answers for a Service with this decision, as far as this speaker knows. */
   unanswered(decision: AnnouncementDecision): Unanswered | undefined
   /** The BGP peers that the worker dials. */
   sessions(): readonly PeerStatus[]
-  /** Tells the worker to leave. */
+  /** Tells the worker to hand over its addresses and routes, and to stop. */
   leave(): Promise<void>
-  /** The worker has left the gossip cluster and stopped. */
+  /** Resolves when the worker has left the gossip cluster and stopped. */
   readonly left: Promise<void>
   /** Deletes this node's reports from the cluster. */
   end(): Promise<void>
 }
 
-/** Facts are kept so long after a change, and again while they are true: their age counts. */
-const KEEP_MS = 10_000
-const KEEP_AGAIN_MS = 3_600_000
+/** facts.json is saved this long after a change. It is also saved again without a change, because a file that is too old is refused. */
+const SAVE_AFTER_CHANGE_MS = 10_000
+const SAVE_AGAIN_MS = 3_600_000
 
 export function createMainThread(options: MainThreadOptions): MainThread {
   const { node, cluster, clock, log, metrics, bgp: hasBgp = true } = options
@@ -83,22 +85,22 @@ export function createMainThread(options: MainThreadOptions): MainThread {
   )
   const nodeReport = new NodeReport(node, perform)
   const config = createConfigInForce({ node, facts: cluster.facts, bgp: hasBgp, log, metrics, nodeReport })
-  const keeper = createConfigKeeper(cluster, clock, () => look([{ kind: 'config' }]))
+  const keeper = createConfigKeeper(cluster, clock, () => reconcile([{ kind: 'config' }]))
 
-  /** A role without the BGP kinds does not stop layer 2. */
+  /** Lists the kinds whose watch is out of date. Forbidden BGP kinds are left out, so that missing RBAC for BGP does not stop layer 2. */
   const findStale = () => staleKinds(cluster).filter(({ kind, why }) => !(isBgpKind(kind) && why === 'Forbidden'))
 
-  let cancelKeep = () => {}
-  let keepsSoon = false
-  const keepIn = (ms: number): void => {
-    if (options.keep === undefined || keepsSoon) return
-    keepsSoon = ms === KEEP_MS
-    cancelKeep()
-    cancelKeep = clock.after(ms, () => {
-      keepsSoon = false
-      if (findStale().length > 0) return keepIn(KEEP_MS)
+  let cancelSave = () => {}
+  let isSaveDueSoon = false
+  const scheduleSave = (ms: number): void => {
+    if (options.keep === undefined || isSaveDueSoon) return
+    isSaveDueSoon = ms === SAVE_AFTER_CHANGE_MS
+    cancelSave()
+    cancelSave = clock.after(ms, () => {
+      isSaveDueSoon = false
+      if (findStale().length > 0) return scheduleSave(SAVE_AFTER_CHANGE_MS)
       options.keep?.({ ...l2.kept(), ...bgp?.kept() })
-      keepIn(KEEP_AGAIN_MS)
+      scheduleSave(SAVE_AGAIN_MS)
     })
   }
 
@@ -115,14 +117,14 @@ export function createMainThread(options: MainThreadOptions): MainThread {
     reportWait,
     perform,
     proxy,
-    keepSoon: () => keepIn(KEEP_MS),
+    keepSoon: () => scheduleSave(SAVE_AFTER_CHANGE_MS),
   }
   const l2 = createL2Announcer(options, host, nodeReport)
   const bgp = hasBgp ? new BgpAnnouncer(options, host, nodeReport) : undefined
   const announcers = bgp === undefined ? [l2] : [l2, bgp]
   const reportLostNodes = options.reportsLostNodes ? createLostNodesReporter(options, nodeReport) : undefined
 
-  const look = (changes: readonly Change[] | undefined) => {
+  const reconcile = (changes: readonly Change[] | undefined) => {
     metrics.updates.inc(changes?.length ?? 1)
     proxy.update(changes && changedServices(changes))
     const isConfigNew =
@@ -134,7 +136,7 @@ export function createMainThread(options: MainThreadOptions): MainThread {
     if (hasChangeOf(changes, 'faults')) reportFaults(cluster.facts.faults)
   }
 
-  /** Gives the worker all keys of the secret, and returns Clarion's own. */
+  /** Sends the worker all keys that derive from the secret, including MetalLB's variants, and returns the key that Clarion itself uses. */
   const takeSecret = (secret: Uint8Array | undefined): Uint8Array | undefined => {
     const key = secret && gossipKey(secret)
     if (secret === undefined || key === undefined) return undefined
@@ -163,8 +165,8 @@ export function createMainThread(options: MainThreadOptions): MainThread {
         config.take(former)
         for (const announcer of announcers) announcer.pass(undefined, true)
       }
-      look(undefined)
-      cluster.onChange(look)
+      reconcile(undefined)
+      cluster.onChange(reconcile)
       const secretKey = takeSecret(secret)
       for (const announcer of announcers) announcer.serve(secretKey)
     },
@@ -189,7 +191,7 @@ export function createMainThread(options: MainThreadOptions): MainThread {
       proxy.stop()
       stopChecks?.()
       healthReport.stop()
-      cancelKeep()
+      cancelSave()
       await Promise.all(announcers.map((announcer) => announcer.end()))
     },
   }

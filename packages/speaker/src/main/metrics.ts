@@ -19,24 +19,24 @@ export interface BgpSource {
 }
 
 export interface SpeakerMetrics extends CommonMetrics {
-  /** The source of the addresses that this node answers for. */
+  /** Sets the function that lists, at each scrape, the addresses that this node answers for. */
   announced(now: () => Iterable<AnsweredFor>): void
   bgp(source: BgpSource): void
   dropped(byReason: ReadonlyMap<string, number>): void
   members(count: number): void
-  /** The source of the number of speakers that should be gossip members, by their pods and the configuration. */
+  /** Sets the function that tells how many speakers should be gossip members, going by their pods and `--join`. */
   membersExpected(now: () => number): void
-  /** Another node claimed an address of ours. */
+  /** Counts a frame in which another machine claims an address that this node answers for. */
   foreign(): void
-  /** Addresses of this node for which another machine answers now. */
+  /** Sets the number of this node's addresses for which another machine answers now. */
   conflicts(count: number): void
-  /** Another MAC has answered for an address that another speaker has just announced. */
+  /** Counts a case in which a third machine answered for an address that another speaker had just announced. */
   announcementIgnored(): void
-  /** `silentMs`: how long the member was silent. */
+  /** Counts a verdict on another node's heartbeats. `silentMs` is how long that node was silent. */
   verdict(verdict: 'lost' | 'back' | 'paused', silentMs: number): void
-  /** The source of the nodes that were lost lately. */
+  /** Sets the function that lists, at each scrape, the nodes whose heartbeats were lost lately. */
   losses(now: () => readonly NodeLosses[]): void
-  /** An address came to this node, or went: the reason, and how long it had no holder, if it lost one. */
+  /** Counts a move of an address to or from this node. After a failover, `silentMs` is the time since the lost owner's last heartbeat. */
   moved(because: string, silentMs: number | undefined): void
   nodeHealth(health: NodeHealth | undefined): void
   take(counters: Counters): void
@@ -142,7 +142,7 @@ export function speakerMetrics(version: string, node: string): SpeakerMetrics {
     labelNames: ['reason'],
     registers,
   })
-  // Prometheus sees no increase in a series that begins with its first event.
+  // These series start at 0, because Prometheus sees no increase in a series that begins with its first event.
   for (const verdict of ['lost', 'back', 'paused']) verdicts.inc({ verdict }, 0)
   for (const reason of MOVE_REASONS) moves.inc({ reason }, 0)
   const lateness = new Histogram({
@@ -201,7 +201,10 @@ export function speakerMetrics(version: string, node: string): SpeakerMetrics {
   }
 }
 
-/** A counter of frames; the series of an address ends with the address. */
+/**
+ * Registers a counter with a series for each address. The returned function removes the series of `gone` addresses, and then adds the
+ * counts.
+ */
 function byAddress(name: string, help: string, registers: Registry[]) {
   const counts = new Map<Ip, number>()
   seriesOf(new Counter({ name, help, labelNames: ['ip'], registers }), () =>

@@ -1,4 +1,4 @@
-/** This speaker's ConfigurationState. Each part of the speaker sets its own fields, and every write has all of them. */
+/** Writes this speaker's ConfigurationState. Each part of the speaker sets its own fields, and every write includes all fields. */
 import { isDeepStrictEqual } from 'node:util'
 import type { Effect, WriteConfigurationState } from '@clarion/core'
 
@@ -7,7 +7,9 @@ type Fields = Pick<WriteConfigurationState, 'sessions' | 'unanswered' | 'lostNod
 export class NodeReport {
   readonly #perform: (effect: Effect) => Promise<void>
   #state: WriteConfigurationState
-  /** undefined until the first verdict on the configuration. Faults of Secrets and the node's state wait for that write. */
+  /**
+   * The configuration's errors, or undefined before its first validation. Until then, `setSecretFaults` and `setNodeState` write nothing.
+   */
   #configErrors: readonly string[] | undefined
   #secretFaults: readonly string[] = []
 
@@ -28,7 +30,7 @@ export class NodeReport {
     void this.write()
   }
 
-  /** Says which Secrets of BGP passwords cannot be used. */
+  /** Sets the errors about Secrets with BGP passwords that cannot be used. */
   setSecretFaults(messages: readonly string[]): void {
     if (isDeepStrictEqual(messages, this.#secretFaults)) return
     this.#secretFaults = messages

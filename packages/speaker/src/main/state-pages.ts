@@ -5,7 +5,7 @@ import type { State } from './state.ts'
 
 export const statePages = (state: State, metrics: Pick<Registry, 'getMetricsAsJSON'>): Readonly<Record<string, Page>> => ({
   '/state': () => ({ status: 200, body: state.speaker() }),
-  // Clarion's own metrics: none of them has a series for each address.
+  // This page has only the `clarion_` metrics. It stays small, because none of them has a series for each address.
   '/metrics': async () => ({
     status: 200,
     body: (await metrics.getMetricsAsJSON()).filter(({ name }) => name.startsWith('clarion_')),

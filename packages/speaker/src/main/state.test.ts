@@ -168,7 +168,7 @@ describe('the answers of a speaker', () => {
     ).toEqual(['Owner', 'NotOwner'])
   })
 
-  test('an address without a holder is remembered with its reason', () => {
+  test('an address without an owner is remembered with its reason', () => {
     const { observed, state } = stage()
     observed.take({ type: 'owners', changes: [change(VIP, 'a')] })
     observed.take({ type: 'owners', changes: [change(VIP, undefined, { before: 'a', because: 'LinksCut' })] })

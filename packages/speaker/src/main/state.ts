@@ -1,4 +1,6 @@
-/** The speaker's answers to `/state` and `/explain` (core, announce/speaker-state.ts). Computed when asked, bounded. */
+/**
+ * Builds the bodies of `/state` and `/explain` (the types are in core's announce/speaker-state.ts) on request. Long lists are truncated.
+ */
 import {
   type AddressState,
   type CandidateState,
@@ -25,12 +27,12 @@ const MAX_LINKS = 200
 export interface StateOptions {
   readonly node: string
   readonly version: string
-  /** Without gossip every speaker counts as alive. */
+  /** Whether gossip is on. If it is off, every candidate counts as alive. */
   readonly gossip: boolean
   readonly observed: Observed
   readonly missing: () => readonly string[]
   readonly decisions: () => ReadonlyMap<ServiceKey, AnnouncementDecision>
-  /** Why no node answers. */
+  /** Returns why no node answers for a Service with this decision, or undefined if a node does. */
   readonly unanswered: (decision: AnnouncementDecision) => Unanswered | undefined
   readonly sessions?: () => readonly PeerStatus[]
   readonly wallNow: () => number
@@ -38,7 +40,7 @@ export interface StateOptions {
 
 export interface State {
   speaker(): SpeakerState
-  /** Undefined: it knows no load balancer of this name. */
+  /** Returns the state of one Service, or undefined if this speaker knows no LoadBalancer Service of that name. */
   service(key: ServiceKey): ServiceState | undefined
 }
 
@@ -54,41 +56,41 @@ export function createState({
   wallNow,
 }: StateOptions): State {
   const started = stamp(wallNow())
-  const said = () => ({ apiVersion: STATE_VERSION, node, version, at: stamp(wallNow()) }) as const
+  const commonFields = () => ({ apiVersion: STATE_VERSION, node, version, at: stamp(wallNow()) }) as const
 
   return {
     speaker() {
       const heardNodes = observed.heardNodes()
-      const mine = [...observed.owners()].filter(({ owner }) => owner === node)
+      const ownedHere = [...observed.owners()].filter(({ owner }) => owner === node)
       return {
-        ...said(),
+        ...commonFields(),
         kind: 'SpeakerState',
         started,
         missing: missing(),
-        members: gossip ? some(observed.members() ?? [], MAX_NODES) : null,
+        members: gossip ? truncate(observed.members() ?? [], MAX_NODES) : null,
         ...(heardNodes !== undefined && {
-          heartbeatsFrom: some(heardNodes, MAX_NODES),
-          unheard: some(observed.unheard(), MAX_NODES),
+          heartbeatsFrom: truncate(heardNodes, MAX_NODES),
+          unheard: truncate(observed.unheard(), MAX_NODES),
           losses: observed.losses(),
           slowInterfaces: observed.slowInterfaces().slice(0, MAX_LINKS),
         }),
         health: observed.health(),
         onFormerKey: observed.onFormerKey().slice(0, MAX_NODES),
-        ...(sessions !== undefined && { sessions: some(sessions(), MAX_LINKS) }),
-        routerNotAnswering: some(observed.ignoredRequests(), MAX_ADDRESSES, ({ link, ...request }) => ({
+        ...(sessions !== undefined && { sessions: truncate(sessions(), MAX_LINKS) }),
+        routerNotAnswering: truncate(observed.ignoredRequests(), MAX_ADDRESSES, ({ link, ...request }) => ({
           ...request,
           interface: link,
         })),
         links: describeLinks(observed),
-        addresses: some(mine, MAX_ADDRESSES, (owned) => describeAddress(owned, node, observed)),
+        addresses: truncate(ownedHere, MAX_ADDRESSES, (owned) => describeAddress(owned, node, observed)),
       }
     },
     service(key) {
       const decision = decisions().get(key)
       if (decision === undefined) return undefined
-      const head = { ...said(), kind: 'ServiceState', service: key, unanswered: unanswered(decision) ?? null } as const
+      const head = { ...commonFields(), kind: 'ServiceState', service: key, unanswered: unanswered(decision) ?? null } as const
       if ('why' in decision) {
-        const nobody = { pool: null, advertisements: [], candidates: some([], 0), addresses: [], interfaces: [] }
+        const nobody = { pool: null, advertisements: [], candidates: truncate([], 0), addresses: [], interfaces: [] }
         return { ...head, refused: decision.why, ...nobody }
       }
       const owners = decision.ips.flatMap((ip) => observed.owner(ip) ?? [])
@@ -99,10 +101,14 @@ export function createState({
         refused: null,
         pool: decision.pool,
         advertisements: decision.advertisements.map(({ name }) => name),
-        candidates: some(
+        candidates: truncate(
           explain(decision, alive, owners[0] && (owners[0].owner ?? null)),
           MAX_NODES,
-          (one): CandidateState => ({ node: one.node, rank: rankOf.get(one.node) ?? null, standing: one.standing }),
+          (candidate): CandidateState => ({
+            node: candidate.node,
+            rank: rankOf.get(candidate.node) ?? null,
+            standing: candidate.standing,
+          }),
         ),
         addresses: owners.map((owned) => {
           const isSilent = owned.owner === node && observed.interfaces(owned.address).length === 0
@@ -123,16 +129,20 @@ export function createState({
 export function describeLinks(observed: Observed): Some<LinkState> {
   const { counting, ignored } = observed.links()
   const isReached = (address: Ip): boolean => counting.some((link) => link.carrier && isInSubnet(link, address))
+  /** Whether the link's subnet contains an owned address that no link with a carrier can reach. */
   const isNeeded = (link: Link): boolean =>
     hasAddress(link) && Iterator.from(observed.owners()).some(({ address }) => isInSubnet(link, address) && !isReached(address))
   const used = counting.map((link) => {
     const { name, carrier, mac } = link
     return { name, carrier, refused: null, mac, ...(!carrier && isNeeded(link) && { isNeeded: true }) }
   })
-  return some([...used, ...ignored.map(({ name, mac, why }) => ({ name, carrier: null, refused: why, mac }))], MAX_LINKS)
+  return truncate([...used, ...ignored.map(({ name, mac, why }) => ({ name, carrier: null, refused: why, mac }))], MAX_LINKS)
 }
 
-/** The worker reports the answering links a moment after the owner. Until then they are the links on which this node holds the address. */
+/**
+ * Describes an address and the interfaces on which this node answers for it. The worker reports those a moment after the owner, so until
+ * then the interfaces on which this node is the link owner are shown.
+ */
 export function describeAddress(owned: Owned, node: string, observed: Observed): AddressState {
   const { service, address, silent, linkOwners = [] } = owned
   const answering = observed.interfaces(address)
@@ -157,7 +167,10 @@ const ownerState = (
   }),
 })
 
-/** A card without an address, or without IPv6, may be on the address's LAN, so it leaves the question open. */
+/**
+ * Whether the address is in the subnet of one of the links. Returns undefined if that cannot be told: a NIC without an address, or without
+ * IPv6 for an IPv6 address, may still be on the right LAN.
+ */
 function findInSubnet(address: Ip, links: readonly Link[]): boolean | undefined {
   if (links.some((link) => isInSubnet(link, address))) return true
   const hidesSubnet = ({ addresses }: Link): boolean =>
@@ -168,9 +181,9 @@ function findInSubnet(address: Ip, links: readonly Link[]): boolean | undefined 
 
 export const stamp = (ms: number): string => new Date(ms).toISOString()
 
-function some<T>(all: readonly T[], max: number): Some<T>
-function some<T, U>(all: readonly T[], max: number, make: (one: T) => U): Some<U>
-function some<T, U>(all: readonly T[], max: number, make?: (one: T) => U): Some<T | U> {
+function truncate<T>(all: readonly T[], max: number): Some<T>
+function truncate<T, U>(all: readonly T[], max: number, make: (item: T) => U): Some<U>
+function truncate<T, U>(all: readonly T[], max: number, make?: (item: T) => U): Some<T | U> {
   const first = all.slice(0, max)
   return { items: make === undefined ? first : first.map(make), more: all.length - first.length }
 }

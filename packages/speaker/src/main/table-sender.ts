@@ -1,12 +1,14 @@
 import type { Clock } from '@clarion/program'
 
-/** Entries in one message. 10,000 of them would block the worker for a third of a second, and others would count this node as dead. */
+/**
+ * The number of entries in one message. 10,000 would block the worker for a third of a second, and others would count this node as dead.
+ */
 export const PIECE = 50
 const PAUSE_MS = 2
 
 /**
- * The table on its way to the worker: in pieces, so that the worker answers and sends heartbeats in between, and with pauses, because
- * Node reads all waiting messages at once, which takes the worker 50 ms with 10,000 entries.
+ * Sends changes of a table to the worker in pieces, so that the worker can answer ARP and send heartbeats in between. It pauses between
+ * the pieces, because Node reads all waiting messages at once, which takes the worker 50 ms for 10,000 entries.
  */
 export class TableSender<Delta> {
   readonly #send: (deltas: readonly Delta[], isLast: boolean) => void
@@ -27,7 +29,7 @@ export class TableSender<Delta> {
     if (!this.#isPausing) this.#next()
   }
 
-  /** Runs it when everything that was added is sent. */
+  /** Calls `run` as soon as all added deltas have been sent, which may be at once. */
   whenSent(run: () => void): void {
     if (this.#isPausing) this.#waiting = [...this.#waiting, run]
     else run()

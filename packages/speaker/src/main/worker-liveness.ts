@@ -1,14 +1,19 @@
 /** Notices a fast worker that hangs, so that the liveness probe fails and the kubelet restarts the speaker. */
 import type { Clock, Log } from '@clarion/program'
 
-/** The worker reports its counters every second, also without an API server. */
+/**
+ * A worker that sends nothing for this long counts as hung. A working one reports its counters every second, even without an API server.
+ */
 const MAX_SILENT_MS = 60_000
 const CHECK_EVERY_MS = 5_000
-/** A later check shows that this thread did not run either. A restart would not help a paused or starved node, so that time does not count. */
+/**
+ * If a check is later than this, the main thread did not run either, and the interval does not count as silence of the worker. A restart
+ * would not help a paused or starved node.
+ */
 const MAX_LATE_MS = 1_000
 
 export interface WorkerLiveness {
-  /** Any message of the worker shows that it runs. */
+  /** Records that the worker has sent a message, which shows that it runs. */
   noteMessage(): void
   /** The reasons why the speaker is not live. */
   faults(): readonly string[]

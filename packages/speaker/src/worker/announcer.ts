@@ -1,9 +1,9 @@
 import type { Link } from '@clarion/link/rules'
 
-/** One way to bring traffic for addresses to this node, as the fast worker runs it. */
+/** A protocol by which the fast worker attracts traffic to this node: layer 2 or BGP. */
 export interface Announcer<Message> {
   handle(message: Message): void
-  /** All links of this host, after a change of any. */
+  /** Takes all interfaces of this host, by index. It is called whenever any of them changes. */
   setLinks(links: ReadonlyMap<number, Link>): void
   /** Hands the traffic over to other nodes, within a bounded time. */
   leave(): Promise<void>

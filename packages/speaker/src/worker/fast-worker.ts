@@ -1,6 +1,7 @@
 /**
- * The fast worker passes messages and links to its announcers. On real sockets it runs in a thread of its own (worker.ts), on memory twins
- * in simulations; nothing in it waits for the main thread.
+ * The fast worker is the half of the speaker that answers ARP and NDP, sends heartbeats, and runs gossip and BGP. This file passes
+ * messages and interface changes to its two announcers. The worker runs in its own thread (worker.ts), or on in-memory sockets in
+ * simulations, and never waits for the main thread.
  *
  * The main thread has a lower priority (speaker.ts), and the worker handles many addresses in small portions, so that heartbeats go
  * out in between. Otherwise 10,000 new Services on a busy node silence its heartbeats for up to three seconds, and others take its
@@ -14,7 +15,7 @@ import type { FromWorker, ToWorker, WorkerOptions } from '../protocol.ts'
 import { LazyBgp, type LoadBgp } from './bgp/lazy-bgp.ts'
 import { Layer2, type Layer2Deps } from './l2/layer2.ts'
 
-/** Faults and log lines of one kind: the limit for a flood from outside. */
+/** The rate limit for each kind of fault or log line, so that packets from outside cannot flood the log. */
 const REPORTS_AT_ONCE = 100
 const REPORTS_PER_SECOND = 20
 
@@ -30,9 +31,9 @@ export interface WorkerDeps extends Layer2Deps {
 export interface FastWorker {
   handle(message: ToWorker | ToBgpWorker): void
   members(): readonly string[]
-  /** Addresses with answers now, and their links. */
+  /** Returns the addresses that this node answers for, each with its interfaces. */
   answering(): ReadonlyMap<Ip, readonly string[]>
-  /** Drops by reason. */
+  /** Returns the total number of dropped frames and packets, by reason. */
   drops(): ReadonlyMap<string, number>
   /** Stops without informing other nodes. */
   close(): void

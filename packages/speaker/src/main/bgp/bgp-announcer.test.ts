@@ -206,14 +206,17 @@ test.each([
 test.each([
   ['shuts down', false, ['leave']],
   ['gets a new speaker', true, []],
-])('with stand-ins, a node that %s waits for news of its pod only if the pod is deleted', async (_, isDeleted, atOnce) => {
-  const stage = await serving({}, { standsIn: true })
-  stage.addSpeaker('n1')
-  stage.server.isPodDeleted = Promise.resolve(isDeleted)
-  void stage.main.leave()
-  const first = await stage.sent(0)
-  expect([first, [...first, ...(await stage.sent(300))]]).toEqual([atOnce, ['leave']])
-})
+])(
+  'with stand-ins, a node that %s waits for a watch event of its pod only if the pod is deleted',
+  async (_, isDeleted, atOnce) => {
+    const stage = await serving({}, { standsIn: true })
+    stage.addSpeaker('n1')
+    stage.server.isPodDeleted = Promise.resolve(isDeleted)
+    void stage.main.leave()
+    const first = await stage.sent(0)
+    expect([first, [...first, ...(await stage.sent(300))]]).toEqual([atOnce, ['leave']])
+  },
+)
 
 const reportOf = ({ effects }: ReturnType<typeof bgpStage>) =>
   effects.findLast((effect) => effect.do === 'write-configuration-state')
@@ -394,7 +397,7 @@ test('a proxy that never answers does not use up the time of a graceful restart'
   expect([stage.first, await stage.sent(30_000)]).toEqual([[ROUTE, 'peers tor'], []])
 })
 
-test("the ConfigurationState has MetalLB's verdict and sentence for a missing profile and an unusable Secret", async () => {
+test("the ConfigurationState has MetalLB's verdict and message for a missing profile and an unusable Secret", async () => {
   const stage = bgpStage({ peers: [peerObject('tor', { bfdProfile: 'fast' })] })
   const verdict = () => stage.effects.flatMap((one) => ('result' in one ? [[one.result, ...one.errors]] : [])).at(-1)
   stage.main.serve(undefined)

@@ -1,6 +1,6 @@
 /**
- * BGP in the main thread: the worker gets the routes and peers of this node, and its reports go to the operator. Until a peer may be
- * dialled the worker gets nothing, so it does not load its BGP code.
+ * The main thread's half of BGP. It sends this node's routes and peers to the worker, and turns the worker's reports into logs, metrics
+ * and statuses. The worker gets no message until a peer may be dialled, so that it does not load its BGP code in vain.
  */
 import { isDeepStrictEqual } from 'node:util'
 import type { Change } from '@clarion/cluster'
@@ -35,7 +35,7 @@ import { describeDown, describePeer, familiesWithPools, type Session, sessionId 
 
 /** The speaker waits this long for the API server to say whether its pod is being replaced. */
 const READ_POD_MS = 500
-/** A route costs the worker much less than an address of layer 2. */
+/** Messages carry more routes than layer 2 addresses (table-sender.ts), because a route costs the worker much less time. */
 const ROUTES_PER_MESSAGE = 250
 
 export class BgpAnnouncer implements Announcer<Pick<KeptFacts, 'bgp'>, FromBgpWorker> {
@@ -48,18 +48,18 @@ export class BgpAnnouncer implements Announcer<Pick<KeptFacts, 'bgp'>, FromBgpWo
   readonly #networkRestart: NetworkRestart
   readonly #conditions: SessionConditions
   readonly #serviceReports: ServiceReports
-  /** `restarting`: the speaker stops, and routers keep its routes for its successor. */
+  /** In the phase `restarting` the speaker is stopping too, but routers keep its routes for the next speaker (graceful restart). */
   #phase: 'starting' | 'serving' | 'leaving' | 'restarting' = 'starting'
   #gossipKey: Uint8Array | undefined
   /** The last known state of this node. */
   #self: NodeView | undefined
-  /** The configuration of the last decision about all Services. It has only this node's peers that are not dormant. */
+  /** The configuration with which all Services were last routed. Its peers are reduced to those of this node that are not dormant. */
   #config: Configuration | undefined
   #peers: readonly NodePeer[] = []
   #loggedPeers = this.#peers
-  /** The peers of the kept facts, until the cluster's objects replace them. */
+  /** The peers from facts.json. They are dialled until the cluster's BGP objects have been read. */
   #keptPeers: readonly ResolvedPeer[] = []
-  /** The peers that the worker has. */
+  /** The peers that were last handed to the worker. */
   #running: readonly ResolvedPeer[] = []
   #statuses: readonly PeerStatus[] = []
   #undialled: readonly Undialled[] = []
@@ -67,7 +67,7 @@ export class BgpAnnouncer implements Announcer<Pick<KeptFacts, 'bgp'>, FromBgpWo
   #establishedAt: ReadonlyMap<string, number> = new Map()
   /** The families of the advertised pools. */
   #families: ReadonlySet<Family> = new Set()
-  /** Readiness only paces a rollout, so a router that fails later does not take it back. */
+  /** Once true, BGP stays ready. Readiness only paces a rollout, so a router that fails later must not make the pod unready. */
   #wasReady = false
 
   constructor(options: AnnouncerOptions, host: AnnouncerHost, nodeReport: NodeReport) {
@@ -101,7 +101,10 @@ export class BgpAnnouncer implements Announcer<Pick<KeptFacts, 'bgp'>, FromBgpWo
     })
   }
 
-  /** Kept routes stay lowered after a boot until the cluster is read: the API server's address is often dead because the proxy is. */
+  /**
+   * Announces the routes from facts.json. If kube-proxy is not ready after a boot, they are lowered (made less preferred), and stay so
+   * until the cluster has been read: when the API server's address does not answer, a broken proxy is often the cause.
+   */
   begin({ bgp }: KeptFacts, secretKey: Uint8Array | undefined): void {
     if (bgp === undefined) return
     const { peers, routes: kept } = unpackBgp(bgp, secretKey)
@@ -178,7 +181,10 @@ export class BgpAnnouncer implements Announcer<Pick<KeptFacts, 'bgp'>, FromBgpWo
     return this.#statuses
   }
 
-  /** Tells the worker if a successor will follow. In doubt it withdraws, because a router would keep the routes of a dead node. */
+  /**
+   * Tells the worker if a new speaker will follow on this node, so that routers keep the routes. In doubt it sends nothing and the routes
+   * are withdrawn, because a router would otherwise keep the routes of a dead node.
+   */
   async prepareLeave(): Promise<void> {
     const { node, cluster, clock, send } = this.#options
     this.#phase = 'leaving'
@@ -200,7 +206,10 @@ export class BgpAnnouncer implements Announcer<Pick<KeptFacts, 'bgp'>, FromBgpWo
     await Promise.all([this.#conditions.end(this.#phase === 'restarting' ? undefined : stopped), this.#serviceReports.end()])
   }
 
-  /** Other nodes matter only while this one leaves its routes to them. */
+  /**
+   * Whether changes of other nodes can affect our routes. They can only while this node is NetworkUnavailable, and leaves its routes to
+   * them.
+   */
   #dependsOnOthers(self: NodeView, changes: readonly Change[]): boolean {
     return self.networkUnavailable && hasChangeOf(changes, 'node')
   }
@@ -242,7 +251,10 @@ export class BgpAnnouncer implements Announcer<Pick<KeptFacts, 'bgp'>, FromBgpWo
     }
   }
 
-  /** End-of-RIB makes a router delete all other routes of this node, so only kept facts are sent until the whole cluster is known. */
+  /**
+   * Sends changed routes and peers to the worker, and updates the reports. Until the whole cluster has been read, only the peers and
+   * routes of facts.json are sent, because End-of-RIB makes a router delete all routes of this node that it has not been sent again.
+   */
   #announce(): void {
     const isRead = this.#phase === 'serving' && this.#options.cluster.facts.config.bgp !== undefined
     if (isRead && this.#config !== undefined) this.#keptPeers = []
@@ -257,7 +269,10 @@ export class BgpAnnouncer implements Announcer<Pick<KeptFacts, 'bgp'>, FromBgpWo
     this.#report()
   }
 
-  /** The wait after a boot could outlast the router's restart time, so a peer with graceful restart gets lowered routes meanwhile. */
+  /**
+   * Whether dialling a new peer must wait for kube-proxy after a boot. A peer with graceful restart does not wait, because the wait could
+   * outlast the router's restart time. It gets lowered routes meanwhile.
+   */
   #waitsForProxy = ({ name, gracefulRestart }: ResolvedPeer): boolean =>
     !this.#host.proxy.isReady() && !gracefulRestart && !this.#running.some((running) => running.name === name)
 
@@ -279,7 +294,10 @@ export class BgpAnnouncer implements Announcer<Pick<KeptFacts, 'bgp'>, FromBgpWo
     this.#wasReady ||= this.missing().length === 0 && this.#config !== undefined
   }
 
-  /** Adds the reasons why a peer that could be dialled is not. Only the worker knows the node's gateways. */
+  /**
+   * Returns the peers, with a `fault` added where a valid peer is not dialled: it waits for kube-proxy, or the worker, which alone knows
+   * the node's gateways, has reported a reason.
+   */
   #peersWithFaults(): readonly NodePeer[] {
     return this.#peers.map((peer) => {
       if (peer.dialled && this.#waitsForProxy(peer.dialled)) return { ...peer, fault: 'WaitsForProxy' }
@@ -288,6 +306,7 @@ export class BgpAnnouncer implements Announcer<Pick<KeptFacts, 'bgp'>, FromBgpWo
     })
   }
 
+  /** Returns the peer's sessions in a stable order, or one placeholder without a status if the worker has reported none. */
   #sessionsOf(peer: NodePeer): readonly [Session, ...Session[]] {
     const [first = { ...peer, status: undefined, establishedAt: undefined }, ...others] = this.#statuses
       .filter(({ name }) => peer.dialled && name === peer.view.name)
@@ -296,6 +315,7 @@ export class BgpAnnouncer implements Announcer<Pick<KeptFacts, 'bgp'>, FromBgpWo
     return [first, ...others]
   }
 
+  /** Yields each address that is routed to a peer whose session carries its IP family. */
   *#announced(): Iterable<AnsweredFor> {
     for (const { service, ips, peers } of this.#routes.byService.values()) {
       const families = this.#statuses.flatMap((status) => (peers.includes(status.name) ? status.families : []))

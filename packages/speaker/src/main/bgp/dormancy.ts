@@ -1,6 +1,7 @@
 /**
- * An upgrade must not begin to peer unasked: BGPPeers that an earlier Clarion ignored stay dormant until they are annotated. The
- * controller lists them under `dormant-peers` in the ConfigMap `clarion-kept-configuration`.
+ * Tells which BGPPeers are dormant, which means that speakers must not dial them. An upgrade must not begin to peer unasked, so BGPPeers
+ * that an earlier Clarion ignored stay dormant until they are annotated. The controller lists them under `dormant-peers` in the ConfigMap
+ * `clarion-kept-configuration`.
  */
 import type { Cluster, DormantPeers } from '@clarion/cluster'
 import type { Clock } from '@clarion/program'
@@ -8,12 +9,16 @@ import type { Clock } from '@clarion/program'
 const READ_AGAIN_MS = 3_000
 
 export interface Dormancy {
-  /** Why a peer without the annotation must not be dialled; undefined if it may. The first call begins to read the list. */
+  /**
+   * For a peer without the take-over annotation, returns why it must not be dialled, or undefined. The first call starts reading the list.
+   */
   of(peer: string): 'PeerDormant' | 'DormantPeersUnknown' | undefined
   stop(): void
 }
 
-/** The controller writes the list once, so the speaker reads it only until it exists. */
+/**
+ * Polls the list of dormant peers until it exists, and calls `changed` when the answer changes. The controller writes the list only once.
+ */
 export function createDormancy(cluster: Pick<Cluster, 'dormantPeers'>, clock: Clock, changed: () => void): Dormancy {
   let dormant: DormantPeers = cluster.dormantPeers === undefined ? [] : 'unread'
   let phase: 'idle' | 'reading' | 'stopped' = 'idle'

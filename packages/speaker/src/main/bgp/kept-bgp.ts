@@ -1,4 +1,7 @@
-/** The peers and routes among the kept facts. Passwords are sealed with a key derived from the gossip key, which the folder does not have. */
+/**
+ * Converts BGP peers and routes to and from their form in facts.json (kept-facts.ts). Passwords are encrypted ("sealed") with a key
+ * derived from the gossip key, which is not stored in that folder.
+ */
 import { createCipheriv, createDecipheriv, hkdfSync, randomBytes } from 'node:crypto'
 import type { BfdProfileView, Route } from '@clarion/core'
 import { type Ip, parseCidr, parseIp } from '@clarion/inet'
@@ -6,11 +9,11 @@ import * as z from 'zod'
 import type { ResolvedPeer } from '../../bgp-protocol.ts'
 
 const address = z.custom<Ip>((text) => typeof text === 'string' && parseIp(text) === text)
-/** JSON leaves out fields that are undefined, and the types of the views require them. */
+/** An optional field whose parsed type is `T` or undefined. JSON omits undefined fields, but the views' types require the key. */
 const orUndefined = <T extends z.ZodType>(schema: T) => schema.optional().transform((value) => value)
 const optionalNumber = orUndefined(z.number())
 
-/** A schema drops the fields that it does not name, so a missing one must not compile. */
+/** Makes the compiler check that a schema names every field of `T`, because zod silently drops the fields that it does not name. */
 type FieldsOf<T> = Record<keyof T, z.ZodType>
 
 const profile = z.object({
@@ -58,7 +61,7 @@ const prefix = z.string().refine((text) => parseCidr(text) !== undefined)
 
 export const keptBgpSchema = z.object({
   peers: z.array(peer),
-  /** Releases up to 0.4 would drop all peers and routes if they found one of these in `peers`. */
+  /** Default-gateway peers are stored apart, because releases up to 0.4 would drop all peers and routes if they found one in `peers`. */
   gatewayPeers: z.array(peer).optional(),
   routes: z.array(z.object({ route: z.array(peerRoute).readonly(), prefixes: z.array(prefix) })),
 })
@@ -70,9 +73,11 @@ interface Announced {
   readonly routes: ReadonlyMap<string, Route>
 }
 
-/** Without a key, peers with a password are left out: they wait for the API server. */
+/**
+ * Returns the form to store. Without a gossip key, peers with a password are left out, so the next speaker needs the API server for them.
+ */
 export function packBgp({ peers, routes }: Announced, gossipKey: Uint8Array | undefined): KeptBgp {
-  const alike = Map.groupBy(routes, ([, route]) => route)
+  const entriesByRoute = Map.groupBy(routes, ([, route]) => route)
   const sealed = peers.flatMap(({ password, ...open }) => {
     if (password === undefined) return open
     return gossipKey === undefined ? [] : { ...open, sealedPassword: seal(password, gossipKey) }
@@ -80,11 +85,11 @@ export function packBgp({ peers, routes }: Announced, gossipKey: Uint8Array | un
   return {
     peers: [],
     ...Object.groupBy(sealed, ({ at }) => ('gateway' in at ? 'gatewayPeers' : 'peers')),
-    routes: Array.from(alike, ([route, entries]) => ({ route, prefixes: entries.map(([text]) => text) })),
+    routes: Array.from(entriesByRoute, ([route, entries]) => ({ route, prefixes: entries.map(([text]) => text) })),
   }
 }
 
-/** Peers whose password does not open with this key are left out. */
+/** Restores the stored peers and routes. Peers whose password cannot be decrypted with this gossip key are left out. */
 export function unpackBgp({ peers, gatewayPeers = [], routes }: KeptBgp, gossipKey: Uint8Array | undefined): Announced {
   return {
     peers: [...peers, ...gatewayPeers].flatMap(({ sealedPassword, ...open }): readonly ResolvedPeer[] => {
@@ -104,7 +109,7 @@ const TAG_BYTES = 16
 const deriveKey = (gossipKey: Uint8Array): Buffer =>
   Buffer.from(hkdfSync('sha256', gossipKey, '', 'clarion kept BGP passwords', KEY_BYTES))
 
-/** Returns nonce, ciphertext and tag, in base64. */
+/** Encrypts a password. Returns the nonce, the ciphertext and the authentication tag as one base64 string. */
 function seal(password: string, gossipKey: Uint8Array): string {
   const nonce = randomBytes(NONCE_BYTES)
   const cipher = createCipheriv(CIPHER, deriveKey(gossipKey), nonce)

@@ -1,4 +1,4 @@
-/** The metrics of BGP and BFD sessions, with MetalLB's names and labels. A series ends with its peer. */
+/** The metrics of BGP and BFD sessions, with MetalLB's names and labels. A peer's series disappear when the peer is removed. */
 import { familyOfPeer } from '@clarion/core'
 import { seriesOf } from '@clarion/program'
 import { Counter, Gauge, type Registry } from 'prom-client'
@@ -42,7 +42,7 @@ export function registerSessionMetrics(registry: Registry, sessions: () => reado
     const options = { name, help, labelNames, registers: [registry] }
     return type === Gauge ? new Gauge(options) : new Counter(options)
   }
-  // A dormant peer has none of MetalLB's series, so that an upgrade fires no alert. Nor has a gateway that another peer dials.
+  // MetalLB's BGP series leave out dormant peers, so that an upgrade fires no alert, and gateways that another BGPPeer already dials.
   const awake = () => sessions().filter(({ fault }) => fault !== 'PeerDormant' && fault !== 'GatewayHasPeer')
   for (const [type, name, help, read] of BGP) {
     seriesOf(register(type, name, help), () =>
@@ -67,9 +67,12 @@ export function registerSessionMetrics(registry: Registry, sessions: () => reado
   )
 }
 
-/** Peers at two ports of one address have the same labels for BFD, and two gateways of one peer may be down for the same reason. */
+/**
+ * Keeps one series for each set of labels. Duplicates arise because peers at two ports of one address have the same BFD labels, and
+ * because two gateways of one peer may be down for the same reason.
+ */
 const distinct = <T extends { readonly labels: object }>(series: readonly T[]): T[] => [
-  ...new Map(series.map((one) => [JSON.stringify(one.labels), one])).values(),
+  ...new Map(series.map((item) => [JSON.stringify(item.labels), item])).values(),
 ]
 
 function labelsOf({ at, vrf }: Session['view'], status: PeerStatus | undefined, port: string) {

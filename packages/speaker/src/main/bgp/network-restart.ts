@@ -6,6 +6,7 @@ export class NetworkRestart {
   readonly #clock: Clock
   readonly #log: Log
   readonly #onOver: () => void
+  /** The Node as it was last passed to `show`, and below it the version that `show` returned. */
   #node: NodeView | undefined
   #shown: NodeView | undefined
   #cancel: (() => void) | undefined
@@ -20,7 +21,10 @@ export class NetworkRestart {
     return this.#cancel === undefined ? undefined : 'WaitsForPodNetwork'
   }
 
-  /** Returns the node as the routes see it: the same object while nothing changes. A node that starts with the condition has no routes to keep. */
+  /**
+   * Returns the Node as routing shall see it, and the same object for as long as nothing changes. The condition is hidden only if it
+   * appears while the speaker runs: a speaker that starts with it has no routes to keep.
+   */
   show(node: NodeView): NodeView {
     if (node === this.#node) return this.#shown ?? node
     if (!node.networkUnavailable) this.stop()

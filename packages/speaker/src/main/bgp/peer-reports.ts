@@ -1,4 +1,4 @@
-/** Reports the peers of this node, in the log and in the conditions of the ConfigurationState. The worker logs the sessions themselves. */
+/** Reports this node's peers in the log and in the conditions of its ConfigurationState. session-log.ts logs the sessions themselves. */
 import { isDeepStrictEqual } from 'node:util'
 import { type BgpReason, bgpWords, type SessionReport } from '@clarion/core'
 import type { Clock, Log } from '@clarion/program'
@@ -7,27 +7,28 @@ import type { NodePeer } from './resolve-peers.ts'
 /** A session that flaps causes at most one write in this time. */
 const GATHER_MS = 1_000
 
-/** A start has these reasons for a moment. */
-const PASSING: readonly BgpReason[] = ['DormantPeersUnknown', 'SecretNotRead', 'WaitsForProxy']
+/** These reasons are not logged, because they are normal for a moment after a start. */
+const STARTUP_REASONS: readonly BgpReason[] = ['DormantPeersUnknown', 'SecretNotRead', 'WaitsForProxy']
 
-export function logPeerChanges(before: readonly NodePeer[], now: readonly NodePeer[], log: Log): void {
-  for (const { view, fault, dialled } of now) {
+export function logPeerChanges(before: readonly NodePeer[], after: readonly NodePeer[], log: Log): void {
+  for (const { view, fault, dialled } of after) {
     const peer = view.name
-    const known = before.find((one) => one.view.name === peer)
+    const known = before.find((other) => other.view.name === peer)
     if (known === undefined) log.info('peer added', { event: 'peerAdded', peer })
-    if (fault === undefined || fault === known?.fault || PASSING.includes(fault)) continue
+    if (fault === undefined || fault === known?.fault || STARTUP_REASONS.includes(fault)) continue
     const { message: error, remedy } = bgpWords(fault)
     const keepsPassword = dialled !== undefined && /^(Secret|Password)/.test(fault)
     log.warn(keepsPassword ? 'peer keeps its last password' : 'peer not dialled', { peer, reason: fault, error, remedy })
   }
   for (const { view } of before) {
-    if (!now.some((one) => one.view.name === view.name)) log.info('peer removed', { event: 'peerRemoved', peer: view.name })
+    if (!after.some((other) => other.view.name === view.name)) log.info('peer removed', { event: 'peerRemoved', peer: view.name })
   }
 }
 
 export interface SessionConditions {
+  /** Schedules a write of these reports, unless they equal the last written ones. */
   set(reports: readonly SessionReport[]): void
-  /** Writes these reports at once. Without them, the last written ones stay. */
+  /** Cancels the scheduled write, and writes the given reports at once. Without an argument, the last written reports stay. */
   end(reports?: readonly SessionReport[]): Promise<void>
 }
 

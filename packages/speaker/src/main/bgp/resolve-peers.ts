@@ -4,9 +4,10 @@ import type { PasswordRead } from '@clarion/kinds'
 import type { ResolvedPeer } from '../../bgp-protocol.ts'
 import type { Dormancy } from './dormancy.ts'
 
-/** A peer that selects this node. It has `dialled`, `fault` or both. */
+/** A BGPPeer that selects this node. At least one of `dialled` and `fault` is set. */
 export interface NodePeer {
   readonly view: Pick<BgpPeerView, 'name' | 'at' | 'port' | 'vrf'>
+  /** The settings with which the worker dials the peer. It is undefined if the peer must not be dialled. */
   readonly dialled?: ResolvedPeer | undefined
   /** Why the peer is not dialled, or why it is dialled with its last known password. */
   readonly fault?: BgpReason | undefined
@@ -16,7 +17,7 @@ export interface PeerFacts {
   readonly bfdProfiles: readonly BfdProfileView[]
   readonly passwords: ReadonlyMap<string, PasswordRead> | undefined
   readonly dormancy: Pick<Dormancy, 'of'>
-  /** The peers that the worker has now. An unreadable Secret or list of dormant peers ends none of their sessions. */
+  /** The peers that the worker has now. They keep their sessions if their Secret or the list of dormant peers cannot be read. */
   readonly running: readonly ResolvedPeer[]
 }
 
@@ -41,7 +42,7 @@ function findPassword(
   return passwords?.get(passwordSecret) ?? { fault: 'SecretMissing' }
 }
 
-/** The ConfigurationState is Invalid while a Secret that a peer names cannot be used. */
+/** Returns a message for each peer whose password Secret cannot be used. Any such message makes the ConfigurationState Invalid. */
 export function describeSecretFaults(
   views: readonly BgpPeerView[],
   passwords: PeerFacts['passwords'],

@@ -4,7 +4,10 @@ import type { ClusterFacts } from '@clarion/cluster'
 import type { Effect, Routed, ServiceKey } from '@clarion/core'
 import { recordEvent } from '../announcer.ts'
 
-/** Every node reports every Service, so large clusters do without. The gap keeps a cluster at the limit from writing and deleting in turn. */
+/**
+ * Limits on nodes × Services. Every node writes a ServiceBGPStatus for every Service, so large clusters get none. The gap between the two
+ * limits keeps a cluster near them from writing and deleting all objects in turn.
+ */
 const WRITE_UP_TO_PAIRS = 5_000
 const DELETE_ABOVE_PAIRS = 6_000
 
@@ -16,14 +19,14 @@ export interface ServiceReportsOptions {
 }
 
 export interface ServiceReports {
-  /** A node that dials no peer has no objects. */
+  /** Reconciles the ServiceBGPStatus objects of these Services. If this node dials no peer, all its objects are deleted. */
   update(services: Iterable<ServiceKey>, isDialling: boolean): void
-  /** Deletes the objects of this node. */
+  /** Deletes all ServiceBGPStatus objects of this node. */
   end(): Promise<void>
 }
 
 export function createServiceReports({ node, facts, routed, perform }: ServiceReportsOptions): ServiceReports {
-  /** The peers in each Service's object. */
+  /** The peer names last written to each Service's ServiceBGPStatus, joined by commas. */
   const written = new Map<ServiceKey, string>()
   let isWriting = false
 

@@ -1,23 +1,23 @@
 /**
- * The log lines about sessions. They follow from changes of the status, so a peer that stays down for one reason is logged once, and every
- * flap is logged. The pauses between dials bound their rate.
+ * Logs BGP and BFD sessions by comparing successive status reports. So a peer that stays down for one reason is logged once, and every
+ * flap is logged. The pauses between connection attempts limit the rate of these lines.
  */
 import type { Log } from '@clarion/program'
 import type { PeerStatus } from '../../bgp-protocol.ts'
 import { sessionId } from './session-report.ts'
 
-export function logSessionChanges(before: readonly PeerStatus[], now: readonly PeerStatus[], log: Log): void {
+export function logSessionChanges(before: readonly PeerStatus[], after: readonly PeerStatus[], log: Log): void {
   for (const { name: peer, address: peerAddress, gateway } of before) {
-    const isDialled = now.some(({ name, address }) => name === peer && address === peerAddress)
+    const isDialled = after.some(({ name, address }) => name === peer && address === peerAddress)
     if (gateway !== undefined && !isDialled) log.info('gateway no longer dialled', { peer, peerAddress })
   }
   const known = new Map(before.map((status) => [sessionId(status), status]))
-  for (const status of now) logSessionChange(known.get(sessionId(status)), status, log)
+  for (const status of after) logSessionChange(known.get(sessionId(status)), status, log)
 }
 
-/** `event` and `op` have MetalLB's values. */
-export function logSessionChange(before: PeerStatus | undefined, now: PeerStatus, log: Log): void {
-  const { name: peer, address: peerAddress, down, families, gracefulRestart, bfd } = now
+/** Logs what has changed in one session. The log fields `event` and `op` have the same values as in MetalLB. */
+export function logSessionChange(before: PeerStatus | undefined, after: PeerStatus, log: Log): void {
+  const { name: peer, address: peerAddress, down, families, gracefulRestart, bfd } = after
   const info = (msg: string, fields: object) => log.info(msg, { peer, peerAddress, ...fields })
   const warn = (msg: string, fields: object) => log.warn(msg, { peer, peerAddress, ...fields })
   const wasUp = before !== undefined && before.down === undefined
@@ -27,7 +27,7 @@ export function logSessionChange(before: PeerStatus | undefined, now: PeerStatus
   else if (down.reason !== 'Connecting' && down.detail !== before?.down?.detail)
     warn('failed to connect to peer', { op: 'connect', reason: down.reason, detail: down.detail })
 
-  for (const unusable of now.unusable)
+  for (const unusable of after.unusable)
     if (!before?.unusable.some(({ family }) => family === unusable.family)) warn('address family not announced', unusable)
 
   if (bfd === undefined || (before?.bfd !== undefined && bfd.reason === before.bfd.reason)) return

@@ -1,3 +1,4 @@
+/** Turns the status of BGP sessions into the reports that this node's ConfigurationState shows for each peer. */
 import type { BgpConfig, BgpReason, NodeUnfit, PoolView, SessionReport } from '@clarion/core'
 import type { Family } from '@clarion/inet'
 import type { BfdStatus, PeerStatus } from '../../bgp-protocol.ts'
@@ -16,7 +17,10 @@ export function familiesWithPools(pools: readonly PoolView[], { advertisements }
   return new Set(advertised.flatMap(({ cidrs }) => cidrs.map(({ family }) => family)))
 }
 
-/** A peer has one report, also with several gateways. It is established while one session is, and names what the others lack. */
+/**
+ * Merges the sessions of one BGPPeer, which has several if it dials several gateways, into one report. The peer counts as established if
+ * any session is, and the report's reason is that of the worst session.
+ */
 export function describePeer(
   sessions: readonly [Session, ...Session[]],
   unfit: NodeUnfit | undefined,
@@ -39,7 +43,7 @@ export function describePeer(
   }
 }
 
-/** Describes a session for the ConfigurationState. It has no counts and no attempts, so only news cause a write. */
+/** Describes one session for the ConfigurationState. Counters and attempts are left out, so that only a real change causes a write. */
 export function describeSession(
   { view, fault, status, establishedAt }: Session,
   unfit?: NodeUnfit,
@@ -47,7 +51,7 @@ export function describeSession(
 ): SessionReport {
   if (status?.state !== 'Established')
     return describeDown(view.name, fault ?? status?.down?.reason ?? 'Connecting', status?.down?.detail)
-  // An unnumbered peer offers both families unasked, so a family without a pool is not missed.
+  // An unnumbered peer offers both families by default, so an unusable family is reported only if an advertised pool needs it.
   const unusable = status.unusable.filter(({ family }) => !('interface' in view.at) || needed?.has(family))
   const lack: BgpReason | undefined = unfit ?? unusable[0]?.reason ?? fault ?? status.bfd?.reason
   const details = [

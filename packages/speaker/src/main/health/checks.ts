@@ -1,6 +1,6 @@
 /**
- * Checks this node as a cloud's load balancer would, and tells the worker, which gives the verdict. Nothing is sent to applications, so
- * their faults move nothing.
+ * Runs this node's health checks (IP forwarding, kube-proxy, access to the API server), as a cloud's load balancer would. The results go
+ * to the worker, which decides whether the node is unhealthy. Applications are not probed, so their failures move no address.
  */
 
 import { readFileSync } from 'node:fs'
@@ -15,13 +15,13 @@ import { JUST_BOOTED_MS } from '../proxy/readiness.ts'
 
 const READ_EVERY_MS = 2_000
 const ASK_PROXY_EVERY_MS = 5_000
-/** The setting of the whole host, and that of one interface. IPv6 has the second one since Linux 6.17. */
+/** The sysctls that enable forwarding for the whole `host`, and for `one` interface. IPv6 has the latter since Linux 6.17. */
 const SYSCTLS = {
   ipv4: { host: 'ip_forward', one: 'forwarding' },
   ipv6: { host: 'conf/all/forwarding', one: 'force_forwarding' },
 } as const
 
-/** These never throw or reject. */
+/** The checks' access to the host. No method throws or rejects. */
 export interface NodeChecks {
   /** The family of the node's own address. */
   readonly family: Family
@@ -37,8 +37,9 @@ interface WatchOptions extends Pick<AnnouncerOptions, 'node' | 'ignoreExcludeLB'
 }
 
 /**
- * OpenShift turns the host's setting off, and forwards on chosen interfaces. Turning it off later clears theirs too, so a real fault still
- * shows. A host's setting that cannot be read is no fault.
+ * Whether the node forwards this IP family, by the host's sysctl or by that of the node's interface. The latter counts because OpenShift
+ * turns the host's setting off, and forwards on chosen interfaces. Turning the host's setting off later clears the interfaces' settings
+ * too, so a real fault still shows. If the host's setting cannot be read, the check passes.
  */
 export function readForwarding(family: Family, nodeInterface: string | undefined, root = '/proc/sys/net'): boolean {
   const { host, one } = SYSCTLS[family]
@@ -46,7 +47,7 @@ export function readForwarding(family: Family, nodeInterface: string | undefined
   return nodeInterface !== undefined && readSwitch(`${root}/${family}/conf/${nodeInterface}/${one}`) === true
 }
 
-/** It reads at once, because a hung disk can occupy all threads of Node's pool. */
+/** Reads an on/off sysctl, or returns undefined if it cannot. The read is synchronous, because a hung disk can block Node's thread pool. */
 function readSwitch(path: string): boolean | undefined {
   try {
     return readFileSync(path, 'utf8').trim() !== '0'
@@ -57,11 +58,11 @@ function readSwitch(path: string): boolean | undefined {
 
 /** Returns the interface with the node's address. The speaker's pod has that address, and gossip usually binds to it. */
 function findNodeInterface({ node, cluster, ownAddresses = [], interfaceOf }: WatchOptions): string | undefined {
-  const pod = cluster.facts.speakers.values().find((one) => one.node === node)
+  const pod = cluster.facts.speakers.values().find((speaker) => speaker.node === node)
   return (pod && interfaceOf(pod.ip)) ?? interfaceOf(ownAddresses[0] ?? '')
 }
 
-/** Returns a function that ends the checks. */
+/** Starts the periodic checks, and sends their results to the worker whenever they change. Returns a function that stops them. */
 export function watchNode(checks: NodeChecks, options: WatchOptions): () => void {
   const { node, ignoreExcludeLB, cluster, clock, send } = options
   const otherFamily = checks.family === 'ipv4' ? 'ipv6' : 'ipv4'
@@ -70,12 +71,18 @@ export function watchNode(checks: NodeChecks, options: WatchOptions): () => void
   let sent: CheckResults | undefined
   let isStopped = false
 
-  /** Healthy nodes differ in the family that the cluster does not need, and some have no IPv6 at all. */
+  /**
+   * Whether this node and some Service both use the second IP family. Otherwise that family is not checked, because healthy nodes differ
+   * in it, and some have no IPv6 at all.
+   */
   const needsOtherFamily = (): boolean =>
     cluster.facts.nodes.get(node)?.networks?.some(({ family }) => family === otherFamily) === true &&
     cluster.facts.services.values().some(({ ips }) => ips.some((ip) => familyOf(ip) === otherFamily))
 
-  /** A node that announces nothing, such as a control plane, must not count as better than the others. */
+  /**
+   * Returns the failed checks, or undefined if the node is labelled as excluded from load balancers, like a control plane node. Such a
+   * node announces nothing, so it must not count as healthier than the others.
+   */
   const listFailed = (): readonly Check[] | undefined => {
     const self = cluster.facts.nodes.get(node)
     if (self !== undefined && whyUnfit(self, ignoreExcludeLB) === 'NodeLabeledExcludeBalancers') return undefined
@@ -109,7 +116,10 @@ export function watchNode(checks: NodeChecks, options: WatchOptions): () => void
   }
 }
 
-/** A proxy that has lost the API server still answers 200, so the speaker's watches stand for it. A missing permission says nothing about it. */
+/**
+ * Whether the speaker's watch of Services or EndpointSlices cannot reach the API server. This stands for the same check of kube-proxy,
+ * which answers 200 even without the API server. A watch that only lacks a permission says nothing about kube-proxy, and does not count.
+ */
 const isViewStale = (cluster: Cluster): boolean =>
   staleKinds(cluster).some(({ kind, why }) => (kind === 'Service' || kind === 'EndpointSlice') && why === 'Unavailable')
 

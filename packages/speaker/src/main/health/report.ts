@@ -1,12 +1,15 @@
-/** Tells the operator when a verdict on this node's health begins and ends: in the log, on the Node, in a metric and in the ConfigurationState. */
+/**
+ * Reports when this node becomes unhealthy or healthy again: in the log, in an Event on the Node, in a metric and in the
+ * ConfigurationState.
+ */
 import { isDeepStrictEqual } from 'node:util'
 import { describeHealth, type Effect, isBootWait, type NodeHealth } from '@clarion/core'
 import type { Clock, Log } from '@clarion/program'
 import type { SpeakerMetrics } from '../metrics.ts'
 
-/** An isolation that ends sooner has moved no address with the default profile. */
+/** A change is reported only after this delay. With the default profile, a node that is isolated for less time loses no address. */
 const GATHER_MS = 300
-/** A link that flaps must not flood the log and the API server. */
+/** The minimum time between two reports, so that a flapping link floods neither the log nor the API server. */
 const BETWEEN_REPORTS_MS = 2_000
 
 export interface HealthReportOptions {
@@ -52,7 +55,7 @@ export class HealthReport {
     else if (before !== undefined) this.#reportEnd(before)
   }
 
-  /** proxy/readiness.ts logs the waits after a boot. */
+  /** Records an Event for the new state, and logs it. A wait after a boot is not logged here, because proxy/readiness.ts logs it. */
   #reportBeginning(health: NodeHealth, before: NodeHealth | undefined): void {
     const { node, log, perform } = this.#options
     const { message, remedy } = describeHealth(health)

@@ -26,7 +26,7 @@ const step = fc.oneof(
   fc.constant('look' as const),
 )
 
-/** The whole result, computed anew. */
+/** The whole result, computed from scratch. */
 function plain(
   decisions: ReadonlyMap<ServiceKey, AnnouncementDecision>,
   held: ReadonlySet<Ip>,

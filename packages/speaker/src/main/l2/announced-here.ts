@@ -2,7 +2,7 @@ import type { ServiceKey } from '@clarion/core'
 import type { Ip } from '@clarion/inet'
 import type { AnnouncementDecision } from './decider.ts'
 
-/** The changes of one Service: its addresses that are announced from here. */
+/** A change in the addresses that this node announces for one Service. */
 export interface AnnouncedChange {
   readonly service: ServiceKey
   readonly before: readonly Ip[]
@@ -13,18 +13,19 @@ const NONE: readonly Ip[] = []
 const NOBODY: readonly ServiceKey[] = []
 
 /**
- * Which Services this node announces, with those of their addresses that it answers for. If several share an address, one of them decides
- * on the node (core, LiveTable), and all that permit this node are announced. A change costs only its own Services. Lists, not sets: there
- * are thousands, and most have one item.
+ * Tracks which Services this node announces, and with which of their addresses. If several Services share an address, one of them decides
+ * which node owns it (LiveTable in core), and every one that has this node as a candidate counts as announced. A change costs time only
+ * for the Services that it affects. The values are arrays and not sets, because there are thousands, and most have one item.
  */
 export class AnnouncedHere {
   readonly #node: string
   /** Addresses that this node answers for. */
   readonly #held = new Set<Ip>()
-  /** By Service: the addresses that this node may answer for. */
+  /** The addresses of each Service that has this node as a candidate. */
   readonly #lets = new Map<ServiceKey, readonly Ip[]>()
-  /** The same by address. */
+  /** The reverse index: for each address, the Services that use it and have this node as a candidate. */
   readonly #sharers = new Map<Ip, readonly ServiceKey[]>()
+  /** For each announced Service, the addresses that this node answers for, as of the last `takeChanges`. */
   readonly #all = new Map<ServiceKey, readonly Ip[]>()
   readonly #dirty = new Set<ServiceKey>()
 
@@ -36,19 +37,19 @@ export class AnnouncedHere {
     return this.#all
   }
 
-  /** Services that are announced with this address. */
+  /** Returns the Services that this node announces with this address. */
   sharing(ip: Ip): readonly ServiceKey[] {
     return this.letting(ip).filter((key) => this.#all.get(key)?.includes(ip) === true)
   }
 
-  /** Services that would be announced if this node answered for it. */
+  /** Returns the Services that use this address and have this node as a candidate, whether or not this node answers for it now. */
   letting(ip: Ip): readonly ServiceKey[] {
     return this.#sharers.get(ip) ?? NOBODY
   }
 
   holds = (ip: Ip): boolean => this.#held.has(ip)
 
-  /** This node answers for it from now on, or not any more. */
+  /** Records that this node has started or stopped answering for the address. */
   hold(ip: Ip, isHeld: boolean): void {
     if (isHeld) this.#held.add(ip)
     else this.#held.delete(ip)
@@ -57,15 +58,15 @@ export class AnnouncedHere {
 
   note(decision: AnnouncementDecision): void {
     const { service } = decision
-    const lets = !('why' in decision) && decision.candidates.includes(this.#node) ? eachOnce(decision.ips) : NONE
+    const eligibleIps = !('why' in decision) && decision.candidates.includes(this.#node) ? withoutDuplicates(decision.ips) : NONE
     for (const ip of this.#lets.get(service) ?? NONE) this.#leave(ip, service)
-    for (const ip of lets) this.#sharers.set(ip, this.letting(ip).concat(service))
-    if (lets.length === 0) this.#lets.delete(service)
-    else this.#lets.set(service, lets)
+    for (const ip of eligibleIps) this.#sharers.set(ip, this.letting(ip).concat(service))
+    if (eligibleIps.length === 0) this.#lets.delete(service)
+    else this.#lets.set(service, eligibleIps)
     this.#dirty.add(service)
   }
 
-  /** The changes since the last call. */
+  /** Brings `all` up to date, and returns the Services whose announced addresses have changed since the last call. */
   takeChanges(): readonly AnnouncedChange[] {
     const dirty = [...this.#dirty]
     this.#dirty.clear()
@@ -89,8 +90,8 @@ export class AnnouncedHere {
   }
 }
 
-/** A status may have an address twice. */
-function eachOnce(ips: readonly Ip[]): readonly Ip[] {
+/** Removes repeated addresses, because a Service's status may list an address twice. */
+function withoutDuplicates(ips: readonly Ip[]): readonly Ip[] {
   const once = new Set(ips)
   return once.size === ips.length ? ips : [...once]
 }

@@ -1,6 +1,6 @@
 /**
- * Other machines that answer for addresses of this node: reported in the log, the metrics, the events of the Service and its
- * ServiceL2Status, hence in its condition.
+ * Reports address conflicts, in which another machine answers for an address of this node. They appear in the log, the metrics, the
+ * Service's Events and its ServiceL2Status, and from there in the Service's condition.
  */
 
 import type { ClusterFacts } from '@clarion/cluster'
@@ -21,7 +21,7 @@ export interface ConflictReportOptions {
   readonly decisions: () => ReadonlyMap<ServiceKey, AnnouncementDecision>
   readonly observed: Pick<Observed, 'conflicts'>
   readonly perform: (effect: Effect) => Promise<void>
-  /** The remark on this Service has changed. */
+  /** Called for each Service whose conflict has begun or ended, so that its status is written again. */
   readonly changed: (service: ServiceKey) => void
 }
 
@@ -36,7 +36,7 @@ const WHAT_FOLLOWS: { readonly [P in ConflictPolicy]: string } = {
 export function createConflictReport(options: ConflictReportOptions): (message: ConflictChange) => void {
   const { node, log, metrics, facts, decisions, observed, changed } = options
 
-  const having = (address: Ip): readonly ServiceKey[] =>
+  const servicesWith = (address: Ip): readonly ServiceKey[] =>
     [...decisions().values()].flatMap((decision) =>
       'candidates' in decision && decision.ips.includes(address) ? [decision.service] : [],
     )
@@ -58,12 +58,12 @@ export function createConflictReport(options: ConflictReportOptions): (message: 
         ? `another machine (${mac}) answers for "${address}" on interface "${link}" of node "${node}"`
         : `node "${other}" (${mac}) answers for "${address}" beside node "${node}" on interface "${link}"`
     const text = `${what}: ${WHAT_FOLLOWS[policy]}`
-    for (const service of having(address))
+    for (const service of servicesWith(address))
       recordEvent(options, { service, type: 'Warning', reason: 'addressConflict', message: text })
   }
 }
 
-/** The remark for the status of a Service with these addresses, if one of them is in conflict. */
+/** Returns the text about conflicts for the status of a Service with these addresses, or undefined if none of them is in conflict. */
 export function describeConflicts(ips: readonly Ip[], observed: Pick<Observed, 'conflict' | 'interfaces'>): string | undefined {
   const machines = ips.flatMap((address) => {
     const machine = observed.conflict(address)

@@ -1,6 +1,6 @@
 /**
- * From the cluster's facts to the worker's table: decides per Service which nodes could announce it, and returns the changes. It keeps a
- * decision per Service for `clarion explain`.
+ * Decides for each Service which nodes could announce it in layer 2, and turns the decisions into changes of the worker's table, which
+ * lists the candidate nodes for each address. The decisions are kept for `clarion explain`.
  */
 
 import type { Change, ClusterFacts } from '@clarion/cluster'
@@ -41,20 +41,20 @@ export interface Pass {
 }
 
 export interface Decider {
-  /** Checks everything that the changes may affect; `undefined`: everything. */
+  /** Decides again on every Service that the changes may affect, or on all Services if `changes` is undefined. */
   pass(facts: ClusterFacts, changes: readonly Change[] | undefined, isConfigNew: boolean): Pass
   decisions(): ReadonlyMap<ServiceKey, AnnouncementDecision>
-  /** The state that the worker has. */
+  /** Returns the whole table, as the worker has it once all deltas have arrived. */
   table(): ReadonlyMap<Ip, TableEntry>
 }
 
 export function createDecider(options: DeciderOptions): Decider {
   const { node, lbClass, ignoreExcludeLB, withoutGossip, rank, config, configWithFormerPool } = options
   const decisions = new Map<ServiceKey, AnnouncementDecision>()
-  /** The configurations that have decided since all Services were last decided. Their selectors say which labels of nodes matter. */
+  /** The configurations used since all Services were last decided, including former ones. Their selectors tell which node labels matter. */
   const usedConfigs = new Set<Configuration>()
   const table = new LiveTable()
-  /** The nodes as they were when all Services were last decided. */
+  /** A snapshot of the nodes from the last time that all Services were decided, or that a cordon changed. */
   let decidedNodes: ReadonlyMap<string, NodeView> = new Map()
 
   const decide = (
@@ -71,6 +71,10 @@ export function createDecider(options: DeciderOptions): Decider {
     return before !== undefined && sameDecision(before, now) ? undefined : { now, before }
   }
 
+  /**
+   * Recomputes `lasting`, the candidates that are neither cordoned nor unavailable, in every decision. Returns the decisions that have
+   * changed.
+   */
   const applyCordons = ({ nodes }: ClusterFacts): Pass['decided'] => {
     const cordoned = new Set(nodes.values().flatMap(({ name, unschedulable }) => (unschedulable ? [name] : [])))
     return [...decisions].flatMap(([key, before]) => {
@@ -85,12 +89,12 @@ export function createDecider(options: DeciderOptions): Decider {
     pass(facts, changes, isConfigNew) {
       const l2Advertisements = [...usedConfigs.add(config() ?? NO_CONFIG)].flatMap((used) => used.l2Advertisements)
       const changedNodes = changes?.flatMap((change) => (change.kind === 'node' ? change.name : [])) ?? []
-      const matters = (name: string) =>
+      const affectsElections = (name: string) =>
         !isSameForElections(uncordon(decidedNodes.get(name)), uncordon(facts.nodes.get(name)), l2Advertisements)
       const hasOtherCordons = changedNodes.some(
         (name) => decidedNodes.get(name)?.unschedulable !== facts.nodes.get(name)?.unschedulable,
       )
-      const affectsAll = changes === undefined || isConfigNew || changedNodes.some(matters)
+      const affectsAll = changes === undefined || isConfigNew || changedNodes.some(affectsElections)
       if (affectsAll || hasOtherCordons) decidedNodes = new Map(facts.nodes)
       if (affectsAll) usedConfigs.clear()
       const keys = affectsAll ? everyKey(facts, decisions) : changedServices(changes)
@@ -110,10 +114,10 @@ const NO_CONFIG: Configuration = { pools: [], l2Advertisements: [], bgp: undefin
 const everyKey = (facts: ClusterFacts, decisions: ReadonlyMap<ServiceKey, AnnouncementDecision>): ReadonlySet<ServiceKey> =>
   new Set([...facts.services.keys(), ...decisions.keys()])
 
-/** A cordon changes no candidates, so it needs no election. */
+/** Returns the node without its cordon, for comparisons: a cordon changes no candidates, so it needs no new election. */
 const uncordon = (node: NodeView | undefined): NodeView | undefined => node && { ...node, unschedulable: false }
 
-/** Before its own Node object is known. */
+/** A placeholder for this node, used until its Node object is known. */
 const bareNode = (name: string): NodeView => ({
   name,
   labels: new Map(),

@@ -4,8 +4,8 @@ import type { SpeakerPodView } from '@clarion/core'
 const STARTS_MS = 5 * 60_000
 
 /**
- * Chooses the speaker pods that should be gossip members. In a rolling update there is always a pod that ends or has just begun, and
- * none of them is missing.
+ * Returns a filter for the speaker pods that should be gossip members: ready pods, and pods that have been starting for too long. A
+ * rolling update always has a pod that is terminating or has just started, and such a pod must not count as a missing member.
  */
 export function createDuePods(now: () => number): (pods: Iterable<SpeakerPodView>) => readonly SpeakerPodView[] {
   let since: ReadonlyMap<string, number> = new Map()

@@ -1,26 +1,27 @@
 /**
- * A dead node cannot delete its ServiceL2Status, so the new owner does that. Only a takeover or the loss of a member causes a deletion. A
- * node that lives behind a partition restores its status, and then both stay, because both nodes answer.
+ * Deletes the ServiceL2Status objects of an address's former owners, because a dead node cannot delete its own. Only a takeover or the
+ * loss of a gossip member causes a deletion. A node that is alive behind a partition restores its status, and then both statuses stay,
+ * because both nodes answer.
  *
- * A node that is cut off takes all addresses blindly, while their owners go on serving. So the clean-up for an address waits until the election
- * is sure of its link, and is forgotten if the address has gone back by then.
+ * A node that is cut off from the LAN takes all addresses "blind", while their real owners go on serving. So the clean-up for an address
+ * waits until clients are known to reach this node on its link, and is dropped if this node has given the address back by then.
  */
 import type { Effect, ServiceKey } from '@clarion/core'
 import type { Ip } from '@clarion/inet'
 import type { Clock } from '@clarion/program'
 import type { Counters, OwnerChange } from '../../protocol.ts'
 
-/** By then this node has written its own statuses, and a living former owner has deleted its. */
+/** The clean-up waits this long. By then this node has written its own statuses, and a former owner that is alive has deleted its own. */
 const GATHER_MS = 500
 
 export interface FormerOwnersOptions {
   readonly clock: Clock
   /** The Services for which this node answers with the address. */
   readonly servicesAt: (address: Ip) => Iterable<ServiceKey>
-  /** The nodes that have a speaker's pod, and give no sign of life. One of them may have died before this speaker started. */
+  /** Returns the nodes that have a speaker pod, but show no sign of life. Such a node may have died before this speaker started. */
   readonly absentNodes: () => readonly string[]
   readonly interfaces: (address: Ip) => readonly string[]
-  /** Gossip reaches none of two or more other speakers. Without heartbeats, only that shows a cut. */
+  /** Whether there are at least two other speakers, and gossip reaches none. Without heartbeats, that is the only sign of being cut off. */
   readonly isAlone: () => boolean
   readonly perform: (effect: Effect) => Promise<void>
 }
@@ -34,7 +35,10 @@ export class FormerOwners {
     this.#options = options
   }
 
-  /** Clients still use the node for which this one stands in, and a node that answers on another link is no former owner. */
+  /**
+   * Schedules the clean-up after this node has taken an address. A stand-in causes none, because clients still use the absent speaker's
+   * node. A node that still answers on another link does not count as a former owner.
+   */
   noteTakeover({ address, owner, before, member, standsInFor, linkOwners }: OwnerChange): void {
     if (standsInFor !== undefined) return
     const answering = new Set([owner, ...(linkOwners?.values() ?? [])])
@@ -53,7 +57,7 @@ export class FormerOwners {
     this.#due.clear()
   }
 
-  /** The worker sends these facts every second. All due addresses share one effect, however many nodes are absent. */
+  /** Performs the clean-ups that are due, as one effect however many nodes are absent. It runs with the worker's counters, every second. */
   deleteDue({ heardNodes = [], interfacesReachingClients }: Pick<Counters, 'heardNodes' | 'interfacesReachingClients'>): void {
     const { clock, servicesAt, interfaces, isAlone, absentNodes, perform } = this.#options
     const reachesClients = (address: Ip): boolean =>

@@ -1,4 +1,7 @@
-/** Layer 2 in the main thread: the worker gets the candidates of each address and the gossip peers, and its reports go to the operator. */
+/**
+ * The main thread's half of layer 2. It sends the candidate nodes of each address and the gossip peers to the worker, and turns the
+ * worker's reports into logs, metrics, Events and statuses.
+ */
 import { isDeepStrictEqual } from 'node:util'
 import { type Change, staleKinds } from '@clarion/cluster'
 import { coverage, type Rank, type ServiceKey, type TableDelta, type Unanswered } from '@clarion/core'
@@ -22,13 +25,13 @@ import { createStatuses } from './statuses.ts'
 import { createUnanswered } from './unanswered.ts'
 
 export interface L2Options extends AnnouncerOptions {
-  /** Where this speaker's gossip is bound; undefined without gossip. */
+  /** The addresses to which this speaker's gossip is bound, or undefined if gossip is off. */
   readonly ownAddresses: readonly string[] | undefined
-  /** Configured addresses of other speakers. */
+  /** The addresses of other speakers that `--join` lists. */
   readonly join: readonly string[]
   readonly rank: Rank
   readonly standsIn?: boolean | undefined
-  /** Gets every message first. */
+  /** The state that the worker has reported. The announcer updates it with each message before it does anything else. */
   readonly observed: Observed
 }
 
@@ -38,13 +41,17 @@ export interface L2Announcer extends Announcer<Omit<KeptFacts, 'bgp'>> {
   unanswered(decision: AnnouncementDecision): Unanswered | undefined
 }
 
+/** How often the worker is told of a newer revision: the newest resourceVersion seen, by which speakers tell whose facts are newer. */
 const REVISION_MS = 5_000
-/** The best candidate corrects a new address within 3 s, but only with a revision that is not behind the holder's. */
+/**
+ * After a change of the table, the revision is checked more often. The best candidate has 3 s to take a new address from a quicker node,
+ * but may do so only if its revision is not behind that of the link owner.
+ */
 const REVISIONS_AFTER_CHANGE = { everyMs: 500, forMs: 2_000 }
-/** SIGTERM can come before the news that our pod is terminating, and only that news permits a stand-in. */
+/** How long to wait after SIGTERM for the watch to show that our pod is terminating. Other nodes stand in only for such a pod. */
 const AWAIT_POD_MS = 300
 
-/** Messages that may start or end the answers for an address. */
+/** After these messages of the worker, the set of Services that no node answers for may have changed. */
 const DIRTYING_MESSAGES: ReadonlySet<FromWorker['type']> = new Set(['joined', 'member', 'owners', 'answering', 'links'])
 
 export function createL2Announcer(options: L2Options, host: AnnouncerHost, nodeReport: NodeReport): L2Announcer {
@@ -77,7 +84,7 @@ export function createL2Announcer(options: L2Options, host: AnnouncerHost, nodeR
     absentNodes() {
       if (withoutGossip) return [] // A silent node may be on another LAN.
       const living = new Set([node, ...(observed.members() ?? []), ...(observed.heardNodes() ?? [])])
-      return Array.from(facts.speakers.values(), (pod) => pod.node).filter((one) => !living.has(one))
+      return Array.from(facts.speakers.values(), (pod) => pod.node).filter((name) => !living.has(name))
     },
   })
 
@@ -86,7 +93,7 @@ export function createL2Announcer(options: L2Options, host: AnnouncerHost, nodeR
     if (isLast) revision = cluster.revision?.()
     send({ type: 'table', deltas, finalSize: decider.table().size, revision: isLast ? revision : undefined })
   }, clock)
-  /** Time alone makes facts newer: the server's bookmarks show it. */
+  /** Cancels the next check of the revision. It is polled, because watch bookmarks advance it even when no object changes. */
   let cancelRevision = () => {}
   let hurriesUntil = Number.NEGATIVE_INFINITY
   const hurryRevision = (): void => {
@@ -103,26 +110,29 @@ export function createL2Announcer(options: L2Options, host: AnnouncerHost, nodeR
   }
 
   metrics.losses(observed.losses)
-  const due = createDuePods(clock.now)
+  const duePods = createDuePods(clock.now)
   if (ownAddresses !== undefined)
-    metrics.membersExpected(() => peersOf(due(facts.speakers.values()), join, { node, ownAddresses }).count + 1)
+    metrics.membersExpected(() => peersOf(duePods(facts.speakers.values()), join, { node, ownAddresses }).count + 1)
 
-  let begunWith: readonly Ip[] = []
+  let keptAddresses: readonly Ip[] = []
   let peers: readonly string[] = []
-  /** The one that the worker knows. */
+  /** The cluster's UID as it was last sent to the worker. */
   let clusterUid: string | undefined
 
   let sentProxy: object = { bootWait: undefined, waitsFor: new Set() }
   const sendProxy = () => {
     const waitsFor = new Set([...host.proxy.waitsFor()].flatMap((key) => facts.services.get(key)?.ips ?? []))
-    const now = { bootWait: host.proxy.bootWait(), waitsFor }
-    if (!isDeepStrictEqual(now, sentProxy)) send({ type: 'kube-proxy', ...now })
-    sentProxy = now
+    const proxyState = { bootWait: host.proxy.bootWait(), waitsFor }
+    if (!isDeepStrictEqual(proxyState, sentProxy)) send({ type: 'kube-proxy', ...proxyState })
+    sentProxy = proxyState
   }
   host.proxy.onChange(sendProxy)
 
   const keys = new GossipKeys(send)
-  /** The role of MetalLB 0.13 forbids watching pods. On the way back to it, that refusal may be all that this speaker sees. */
+  /**
+   * Whether a MetalLB speaker may be running. A forbidden watch of pods counts too: during a rollback to MetalLB 0.13, whose RBAC role
+   * does not allow that watch, the refusal may be the only sign.
+   */
   const mayHaveMetalLB = (): boolean =>
     facts.speakers.values().some(({ isMetalLB }) => isMetalLB) ||
     staleKinds(cluster).some(({ kind, why }) => kind === 'Pod' && why === 'Forbidden')
@@ -157,7 +167,7 @@ export function createL2Announcer(options: L2Options, host: AnnouncerHost, nodeR
     begin(kept, secretKey) {
       sendProxy()
       keys.setMetalLB(kept.hasMetalLB === true)
-      begunWith = kept.entries.map(({ address }) => address)
+      keptAddresses = kept.entries.map(({ address }) => address)
       clusterUid = kept.clusterUid
       table.add(kept.entries.map((entry) => ({ do: 'set', entry })))
       send({ type: 'peers', addresses: kept.peers })
@@ -184,7 +194,7 @@ export function createL2Announcer(options: L2Options, host: AnnouncerHost, nodeR
     serve(secretKey) {
       state.serves = true
       sendGossipFacts(undefined)
-      const gone = begunWith.filter((address) => !decider.table().has(address))
+      const gone = keptAddresses.filter((address) => !decider.table().has(address))
       if (gone.length > 0) table.add(gone.map((address) => ({ do: 'delete', address })))
       watchRevision()
       // The mounted file may be older than the Secret that the API server has just brought.
@@ -199,7 +209,8 @@ export function createL2Announcer(options: L2Options, host: AnnouncerHost, nodeR
     async prepareLeave() {
       if (!options.standsIn || !state.hasPod) return
       const timeUp = new Promise<true>((resolve) => clock.after(AWAIT_POD_MS, () => resolve(true)))
-      // No news will come for a pod that is not deleted. Its node may be shutting down, and refuses clients until the handover.
+      // Waits for the watch event only if the pod may be deleted. Otherwise none will come, and the handover must not be delayed: the node
+      // may be shutting down, and refuses clients until then.
       if (await Promise.race([cluster.isOwnPodDeleted?.() ?? true, timeUp])) await timeUp
     },
     end() {

@@ -1,7 +1,7 @@
 /** Counts how often other nodes were lost lately. A node that is lost again and again stalls, or has a loose cable, and the operator must know. */
 import { LOSSES_WITHIN_MS, type NodeLosses } from '@clarion/core'
 
-/** Names come from outside, and a flapping cable is lost every second. */
+/** Limits the memory for losses, because node names come from the network, and a flapping cable causes a loss every second. */
 const MAX_KEPT = 1_000
 
 interface Loss {
@@ -22,7 +22,7 @@ export class Losses {
     this.#losses = [...this.#losses.slice(1 - MAX_KEPT), { node, link, at: this.#now() }]
   }
 
-  /** A node that stalls is lost on each of its links, so the link with the most losses counts. */
+  /** Returns each node's number of recent losses. A stalled node is lost on all its links at once, so only its worst link is counted. */
   list(): readonly NodeLosses[] {
     this.#losses = this.#losses.filter(({ at }) => this.#now() - at < LOSSES_WITHIN_MS)
     const countOf = (losses: readonly Loss[]): number =>

@@ -1,4 +1,4 @@
-/** The present state, from the reports of the worker: for requests to the speaker. */
+/** The main thread's copy of the worker's state, built from the worker's reports. Statuses, metrics and pages such as `/state` read it. */
 import type { NodeHealth, NodeLosses, SlowInterface } from '@clarion/core'
 import type { Ip } from '@clarion/inet'
 import type { IgnoredRequest } from '@clarion/l2'
@@ -6,7 +6,7 @@ import type { FromWorker, OwnerChange, UnheardMember } from '../../protocol.ts'
 import { Losses } from './losses.ts'
 
 export interface Owned extends OwnerChange {
-  /** The time of its arrival here, milliseconds since the epoch. */
+  /** When the main thread learnt of this owner, in milliseconds since the epoch. */
   readonly since: number
 }
 
@@ -14,11 +14,11 @@ type Links = Pick<Extract<FromWorker, { type: 'links' }>, 'counting' | 'ignored'
 
 export interface Observed {
   take(message: FromWorker): void
-  /** Undefined before the gossip cluster was joined. */
+  /** Returns the names of the gossip members, or undefined before this speaker has joined. */
   members(): readonly string[] | undefined
   /** Addresses of speakers that still use a former gossip key. */
   onFormerKey(): readonly string[]
-  /** Other nodes whose heartbeats are heard; undefined: this speaker sends none. */
+  /** Returns the other nodes whose heartbeats arrive, or undefined if this speaker has heartbeats turned off. */
   heardNodes(): readonly string[] | undefined
   unheard(): readonly UnheardMember[]
   slowInterfaces(): readonly SlowInterface[]
@@ -26,23 +26,23 @@ export interface Observed {
   losses(): readonly NodeLosses[]
   links(): Links
   health(): NodeHealth | undefined
-  /** How each address came to its owner. */
+  /** Returns the last report about each address that has an owner. */
   owners(): Iterable<Owned>
   /** The last report about an address. */
   owner(address: Ip): Owned | undefined
-  /** Why an address came to its owner from another node. */
+  /** Returns the reason for the address's last move and the node that it involved, such as `MemberLost n1`. */
   lastMove(address: Ip): string | undefined
-  /** The machine that answers for an address of this node. */
+  /** Returns the other machine that also answers for an address of this node, if there is one. */
   conflict(address: Ip): Conflict | undefined
-  /** The number of this node's addresses that have one. */
+  /** Returns the number of this node's addresses for which another machine answers. */
   conflicts(): number
-  /** Links on which it is answered. */
+  /** Returns the interfaces on which this node answers for the address. */
   interfaces(address: Ip): readonly string[]
 }
 
 export type Conflict = NonNullable<Extract<FromWorker, { type: 'conflict' }>['machine']>
 
-/** The number of remembered addresses without an owner: enough for one accident. */
+/** The last report is remembered for this many addresses that have lost their owner, which is enough to explain one incident. */
 const MAX_LOST = 200
 
 export function createObserved(wallNow: () => number): Observed {
@@ -67,9 +67,9 @@ export function createObserved(wallNow: () => number): Observed {
       const { since, because, member, before } = known
       return void owners.set(address, { ...change, since, because, member, before })
     }
-    const [there, gone] = owner === undefined ? [lost, owners] : [owners, lost]
-    there.set(address, { ...change, since: wallNow() })
-    gone.delete(address)
+    const [addTo, removeFrom] = owner === undefined ? [lost, owners] : [owners, lost]
+    addTo.set(address, { ...change, since: wallNow() })
+    removeFrom.delete(address)
     const [oldest] = lost.keys()
     if (lost.size > MAX_LOST && oldest !== undefined) lost.delete(oldest)
   }

@@ -25,7 +25,7 @@ export function logEndOfStandIn(log: Log, { address: ip, service, because, membe
   log.warn('stand-in ended', { op: 'announce', ip, service, reason: because, member, remedy })
 }
 
-/** Logs a change with which this node neither begins nor ends to answer. */
+/** Logs a change in which this node neither starts nor stops answering for the address. */
 export function logOtherChange(log: Log, node: string, change: OwnerChange): void {
   const { address: ip, service, owner, before, silent, because: reason, member, link, linkOwners = [] } = change
   if (silent !== undefined) log.debug('not announced', { op: 'announce', ip, service, reason: silent })
@@ -36,7 +36,10 @@ export function logOtherChange(log: Log, node: string, change: OwnerChange): voi
   }
 }
 
-/** The worker sees only that the address is gone, or that another node has it. The decision about the Service may know why. */
+/**
+ * Returns the reason to log for a withdrawal. The worker sees only that the address is gone or that another node has it (`seen`), so a
+ * more specific reason from the decision about the Service is preferred.
+ */
 function whyWithdrawn(node: string, decision: AnnouncementDecision | undefined, seen: string): string {
   if (decision !== undefined && 'why' in decision) return decision.why
   return seen === 'AnotherHolds' && decision?.terminating?.includes(node) ? 'PodsTerminating' : seen

@@ -6,15 +6,16 @@ export interface Peers {
   readonly addresses: readonly string[]
   /** The node at each address that a pod has or had. */
   readonly nodes: ReadonlyMap<string, string>
-  /** The number of these speakers: one may have two addresses. */
+  /** The number of other speakers. It can be below the number of addresses, because a pod may also have a former address. */
   readonly count: number
-  /** The address of this node's speaker, from the cluster. */
+  /** The IP of this node's speaker pod, according to the API server. */
   readonly own: Ip | undefined
 }
 
 /**
- * `ownAddresses`: those this speaker was told to bind to. After a change of addresses (DHCP) another node may have them, so they exclude
- * configured addresses only, and no pods.
+ * Lists where other speakers may be found, from their pods and from the `configured` addresses of `--join`. `ownAddresses` are the
+ * addresses that this speaker was told to bind to. They are removed only from the configured addresses, and not from those of pods,
+ * because DHCP may have given them to another node since.
  */
 export function peersOf(
   pods: Iterable<SpeakerPodView>,

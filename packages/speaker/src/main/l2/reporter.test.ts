@@ -176,7 +176,7 @@ test('an address of ours without an answering link is not counted, and is as soo
   expect(counted()).toEqual([`shop/http ${VIP}`, `shop/http ${OTHER}`])
 })
 
-test('an ignored announcement is an event at its holder, and a count at the speaker that asked', () => {
+test('an ignored announcement is an event at its link owner, and a count at the speaker that asked', () => {
   const log = quietLog()
   const { decide, owners, owner, other, done } = reporter(log)
   decide('shop/http', [VIP])

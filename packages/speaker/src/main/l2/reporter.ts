@@ -50,7 +50,7 @@ export class Reporter {
     this.#logWorker(message)
   }
 
-  /** With new decisions, an address of this node may be announced for other Services. */
+  /** Takes new decisions, and updates the statuses. A decision can change for which Services an address of this node is announced. */
   noteDecisions(decisions: readonly AnnouncementDecision[]): void {
     const { here, statuses } = this.#options
     for (const decision of decisions) here.note(decision)
@@ -87,7 +87,7 @@ export class Reporter {
     this.#awaitingLinks.clear()
   }
 
-  /** Returns the Services whose addresses on this node have changed since the last call. Those that are new here get an event. */
+  /** Returns the Services whose addresses on this node have changed since the last call, and records an Event on each that is new here. */
   #takeChangedServices(): readonly ServiceKey[] {
     const message = `announcing from node "${this.#options.node}" with protocol "layer2"`
     return this.#options.here.takeChanges().map(({ service, before, now }) => {
@@ -104,7 +104,11 @@ export class Reporter {
     if (nowhere) this.#warn(here.letting(ip), 'announceFailed', message)
   }
 
-  /** The speaker that asked counts it. The holder records an event after enough announcements without an effect. */
+  /**
+   * Reports that another machine still answers for an address after it was announced. If this node is the link owner, it records an Event:
+   * the worker reports only after several announcements without effect. Otherwise this node was the one that probed, and counts the case
+   * in a metric.
+   */
   #warnOfIgnoredAnnouncement({ address, linkOwner, mac, times }: Extract<FromWorker, { type: 'announcement-ignored' }>): void {
     const { node, metrics, here } = this.#options
     const message = `another machine (${mac}) still answers for "${address}" after ${times} announcements from node "${node}"`
@@ -116,14 +120,17 @@ export class Reporter {
     for (const service of services) recordEvent(this.#options, { service, type: 'Warning', reason, message })
   }
 
-  /** Unlike MetalLB's metric, ours leaves out addresses that are announced on no link. */
+  /** Yields the series of `metallb_speaker_announced`. Unlike MetalLB, it leaves out addresses that are announced on no interface. */
   *#listAnswered(): Iterable<AnsweredFor> {
     const { here, interfaces } = this.#options
     for (const [service, ips] of here.all) for (const ip of ips) if (interfaces(ip).length > 0) yield { service, ip }
   }
 }
 
-/** A node that stays the owner has a move only if its stand-in ends, or if it replaces a silent node on another LAN. */
+/**
+ * Whether a change counts as a move to or from this node, for the metrics. If this node stays the owner, it counts only when its stand-in
+ * ends, or when it replaces a silent node on another LAN.
+ */
 function isMove(node: string, { owner, before, silentMs }: OwnerChange, endsStandIn: boolean): boolean {
   if (owner !== before) return owner === node || before === node
   return owner === node && (endsStandIn || silentMs !== undefined)

@@ -1,6 +1,7 @@
 /**
- * Reports the addresses whose requests the router does not answer: once, in the log and in an event of the Service. Clients in the nodes'
- * subnet may still be served, so this changes neither the owner nor the condition `Announced`.
+ * Reports addresses from which the router answers no ARP or NDP request, although it answers the node itself. Each is reported once, in
+ * the log and in an Event of the Service. Clients in the nodes' subnet may still be served, so this changes neither the owner nor the
+ * condition `Announced`.
  */
 import type { ClusterFacts } from '@clarion/cluster'
 import { type Effect, ROUTER_REMEDY, type ServiceKey } from '@clarion/core'
@@ -20,15 +21,15 @@ interface RouterReportOptions {
   readonly perform: (effect: Effect) => Promise<void>
 }
 
-/** The returned function takes the present list, which the worker sends every second. */
+/** Returns a function that takes the full list of unanswered requests, which the worker sends every second, and reports the new ones. */
 export function createRouterReport(options: RouterReportOptions): (ignored: readonly IgnoredRequest[]) => void {
   const { node, log, decisions } = options
   let reported: ReadonlySet<string> = new Set()
 
   const logByRouter = (requests: readonly IgnoredRequest[]): void => {
-    for (const those of Map.groupBy(requests, ({ link, router }) => `${link} ${router}`).values()) {
-      const ips = those.slice(0, MAX_LOGGED_IPS).map(({ address }) => address)
-      const fields = { reason: REASON, router: those[0]?.router, interface: those[0]?.link, ips, count: those.length }
+    for (const group of Map.groupBy(requests, ({ link, router }) => `${link} ${router}`).values()) {
+      const ips = group.slice(0, MAX_LOGGED_IPS).map(({ address }) => address)
+      const fields = { reason: REASON, router: group[0]?.router, interface: group[0]?.link, ips, count: group.length }
       log.warn('router does not answer requests from external IPs', { ...fields, remedy: ROUTER_REMEDY })
     }
   }

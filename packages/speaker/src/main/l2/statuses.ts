@@ -1,6 +1,6 @@
 /**
- * Says for each Service that this node answers for it, or why no node does. A ServiceL2Status exists exactly while this node answers,
- * because that is what it means to tools made for MetalLB. So the reasons go into the node's report.
+ * Writes for each Service that this node answers for it, or why no node does. A ServiceL2Status exists exactly while this node answers,
+ * because tools made for MetalLB rely on that. So the reasons why no node answers go into this node's ConfigurationState instead.
  */
 import type { ClusterFacts } from '@clarion/cluster'
 import type { Effect, ServiceKey } from '@clarion/core'
@@ -35,7 +35,7 @@ export function createStatuses(options: StatusesOptions): Statuses {
   const reasons = new Map<ServiceKey, string>()
   let cancelReasons: (() => void) | undefined
 
-  /** The reasons of one turn of the loop share a write. */
+  /** Sets or clears the reason why no node answers for a Service. All changes in one turn of the event loop share one write. */
   const setReason = (service: ServiceKey, why: string | undefined): void => {
     if (reasons.get(service) === why) return
     if (why === undefined) reasons.delete(service)

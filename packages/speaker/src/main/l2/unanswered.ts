@@ -1,6 +1,6 @@
 /**
- * Finds the Services that no node answers for, with the reason. One speaker reports each of them: the owner, which alone knows why it is
- * silent, or without an owner the first gossip member by the hash that elects owners.
+ * Finds the Services that no node answers for, and the reason. Only one speaker reports each Service: the owner, which alone knows why it
+ * is silent, or, if there is no owner, the gossip member that comes first by the election's hash.
  */
 
 import type { ClusterFacts } from '@clarion/cluster'
@@ -21,9 +21,9 @@ import type { Clock, Log } from '@clarion/program'
 import type { AnnouncementDecision } from './decider.ts'
 import type { Observed } from './observed.ts'
 
-/** A reason is reported when two checks in a row find it: a planned move is over by then. */
-const LOOK_MS = 2_500
-/** Above this number, Services without an answer get no reason; `clarion explain` has it. */
+/** The time between checks. A reason is reported only when two checks in a row find it, because a planned move is over by then. */
+const CHECK_AFTER_MS = 2_500
+/** A reason is reported for at most this many Services. `clarion explain` still shows it for the others. */
 const MAX_UNANSWERED = 1_000
 
 const REMOVE_FROM_LINK =
@@ -42,35 +42,35 @@ export interface UnansweredOptions {
   /** Whether only BGPAdvertisements cover the Service. Layer 2 has nothing to report about it then. */
   readonly isLeftToBgp?: (service: ServiceKey, pool: string) => boolean
   readonly observed: Pick<Observed, 'members' | 'heardNodes' | 'links' | 'interfaces' | 'owner' | 'conflict'>
-  /** Without gossip, speakers are known by their pods. */
+  /** Whether gossip is on. If it is off, every node with a speaker pod counts as alive. */
   readonly gossip: boolean
 }
 
 export interface UnansweredServices {
-  /** The reasons may have changed: checks soon. */
+  /** Schedules a check of all Services, because the reasons may have changed. */
   markDirty(): void
   /** Why no node answers for a Service with this decision. */
   why(decision: AnnouncementDecision): Unanswered | undefined
-  /** The same as a sentence, if this speaker must report it. */
+  /** Returns the reason as a message for the Service's status, if this speaker is the one that reports it. */
   text(service: ServiceKey): string | undefined
-  /** Sets the one listener, which hears of each Service whose text has changed. */
+  /** Sets the only listener. It is called for each Service whose `text` has changed. */
   onChange(listener: (service: ServiceKey) => void): void
 }
 
 export function createUnanswered(options: UnansweredOptions): UnansweredServices {
   const { node, rank, clock, log, facts, decisions, configLoaded, observed, gossip } = options
-  const said = new Map<ServiceKey, string>()
-  let seen: ReadonlyMap<ServiceKey, string> = new Map()
+  const reported = new Map<ServiceKey, string>()
+  let foundLastTime: ReadonlyMap<ServiceKey, string> = new Map()
   let isDue = false
   let changed = (_: ServiceKey): void => {}
 
   const markDirty = () => {
     if (isDue) return
     isDue = true
-    clock.after(LOOK_MS, look)
+    clock.after(CHECK_AFTER_MS, checkAll)
   }
 
-  const fault = (decision: AnnouncementDecision): Parameters<typeof unanswered>[2] => {
+  const findOwnFault = (decision: AnnouncementDecision): Parameters<typeof unanswered>[2] => {
     if (!configLoaded()) return { node, why: 'ConfigNotLoaded' }
     if ('why' in decision || decision.ips.some((ip) => observed.interfaces(ip).length > 0)) return undefined
     const { counting } = observed.links()
@@ -84,78 +84,81 @@ export function createUnanswered(options: UnansweredOptions): UnansweredServices
     return { node, why, ...(why === 'InterfaceMissing' && interfaces !== 'all' && { interfaces }) }
   }
 
-  const speakers = (): ReadonlySet<string> =>
+  const livingSpeakers = (): ReadonlySet<string> =>
     new Set(
       gossip
         ? [...(observed.members() ?? []), ...(observed.heardNodes() ?? [])]
         : [node, ...Array.from(facts.speakers.values(), (speaker) => speaker.node)],
     )
-  /** The worker knows best. Without an owner there, the first living candidate says why it does not answer. */
+  /** Returns the owner that the worker has reported, or else the first living candidate, which must then say why it does not answer. */
   const ownerOf = (decision: AnnouncementDecision, alive: ReadonlySet<string>) =>
     'why' in decision
       ? undefined
       : (decision.ips.flatMap((ip) => observed.owner(ip)?.owner ?? [])[0] ?? elect(decision.candidates, alive))
 
-  /** Heartbeats name an address of each interface, and no other node takes such an address. Only this node knows the interface. */
+  /**
+   * Explains an address that has no owner because it is configured on an interface of this node. Heartbeats name an address of each
+   * interface, and other nodes never take such an address. Only this node knows the interface, so it reports the case.
+   */
   const whyLeftToKernel = (decision: AnnouncementDecision): Unanswered | undefined => {
     if ('why' in decision) return undefined
     const [message] = decision.ips.flatMap((ip) => {
-      const link = observed.owner(ip)?.owner ? undefined : observed.links().counting.find((one) => hasIp(one, ip))
+      const link = observed.owner(ip)?.owner ? undefined : observed.links().counting.find((candidate) => hasIp(candidate, ip))
       return link ? `node ${node} has ${ip} on its interface ${link.name}, so the other nodes do not answer for it` : []
     })
     return message === undefined ? undefined : { why: 'AddressConflict', message, remedy: REMOVE_FROM_LINK }
   }
 
   const why = (decision: AnnouncementDecision): Unanswered | undefined => {
-    const alive = speakers()
+    const alive = livingSpeakers()
     const owner = ownerOf(decision, alive)
-    const own = !configLoaded() || owner === node ? fault(decision) : undefined
+    const own = !configLoaded() || owner === node ? findOwnFault(decision) : undefined
     return unanswered(decision, owner === undefined ? alive : new Set([owner, ...alive]), own) ?? whyLeftToKernel(decision)
   }
 
-  /** Whether this speaker reports it, and no other one. */
-  const speaksFor = (service: ServiceKey, decision: AnnouncementDecision): boolean => {
+  /** Whether this speaker, among all speakers, is the one that reports why the Service is unanswered. */
+  const isReporterOf = (service: ServiceKey, decision: AnnouncementDecision): boolean => {
     const [address] = facts.services.get(service)?.ips ?? []
     if (address === undefined || ('why' in decision && decision.why === 'OtherClass')) return false
     if ('why' in decision && 'pool' in decision && options.isLeftToBgp?.(service, decision.pool)) return false
-    const alive = speakers()
+    const alive = livingSpeakers()
     const first = ownerOf(decision, alive) ?? inElectionOrder(address, [...alive], rank)[0]
     return node === first || whyLeftToKernel(decision) !== undefined
   }
 
-  const look = () => {
+  const checkAll = () => {
     isDue = false
-    const now = new Map<ServiceKey, string>()
+    const found = new Map<ServiceKey, string>()
     for (const [service, decision] of decisions()) {
-      const reason = speaksFor(service, decision) ? why(decision) : undefined
+      const reason = isReporterOf(service, decision) ? why(decision) : undefined
       if (reason === undefined) continue
       const text = unansweredText(reason)
-      now.set(service, text)
-      if (now.size === MAX_UNANSWERED) break
-      if (text === said.get(service)) continue
-      if (text !== seen.get(service)) {
+      found.set(service, text)
+      if (found.size === MAX_UNANSWERED) break
+      if (text === reported.get(service)) continue
+      if (text !== foundLastTime.get(service)) {
         markDirty()
         continue
       }
-      said.set(service, text)
+      reported.set(service, text)
       log.info('no node answers', { op: 'announce', service, reason: reason.why, error: reason.message, remedy: reason.remedy })
       changed(service)
     }
-    for (const service of said.keys()) {
-      if (now.has(service)) continue
-      said.delete(service)
+    for (const service of reported.keys()) {
+      if (found.has(service)) continue
+      reported.delete(service)
       changed(service)
       const decision = decisions().get(service)
       if (decision !== undefined && why(decision) === undefined)
-        log.info('a node answers again', { op: 'announce', service, owner: ownerOf(decision, speakers()) })
+        log.info('a node answers again', { op: 'announce', service, owner: ownerOf(decision, livingSpeakers()) })
     }
-    seen = now
+    foundLastTime = found
   }
 
-  /** A reason ends as soon as a node answers, and not at the next check. */
+  /** Returns the reported message, but only while the Service is still unanswered, so that it disappears before the next check. */
   const text = (service: ServiceKey): string | undefined => {
-    const decision = said.has(service) ? decisions().get(service) : undefined
-    return decision && why(decision) && said.get(service)
+    const decision = reported.has(service) ? decisions().get(service) : undefined
+    return decision && why(decision) && reported.get(service)
   }
 
   return { markDirty, why, text, onChange: (listener) => (changed = listener) }

@@ -5,6 +5,7 @@ import type { AnnouncerOptions } from '../announcer.ts'
 
 type WorkerLogOptions = Pick<AnnouncerOptions, 'clock' | 'log' | 'metrics'>
 
+/** Returns a function that turns the worker's messages into log lines and metrics. */
 export function createWorkerLog({ clock, log, metrics }: WorkerLogOptions): (message: FromWorker) => void {
   const lasting = lastingLog(log, clock)
   const linkLines = createLimit(LINK_LINES, 1 / 60)
@@ -12,31 +13,31 @@ export function createWorkerLog({ clock, log, metrics }: WorkerLogOptions): (mes
   let lastSlow = ''
   let lastLinks: string | undefined
 
-  /** Pods bring and remove links of their own: a line is due only when the announcing links change. */
-  const links = ({ counting, ignored }: Extract<FromWorker, { type: 'links' }>) => {
+  /** Logs the interfaces, but only if the announcing ones have changed, because pods add and remove interfaces all the time. */
+  const logLinks = ({ counting, ignored }: Extract<FromWorker, { type: 'links' }>) => {
     const announcing = counting.map(({ name, carrier }) => `${name}${carrier ? '' : ' (no carrier)'}`)
     if (announcing.join() === lastLinks || linkLines('links', clock.now()) === undefined) return
     lastLinks = announcing.join()
     const why = Map.groupBy(ignored, (link) => link.why)
     log.info('links', {
-      counting: few(announcing),
-      ignored: Object.fromEntries(Array.from(why, ([word, those]) => [word, few(those.map(({ name }) => name))])),
+      counting: abbreviate(announcing),
+      ignored: Object.fromEntries(Array.from(why, ([word, group]) => [word, abbreviate(group.map(({ name }) => name))])),
     })
   }
 
   const reportSlow = (slow: readonly SlowInterface[]) => {
-    const text = slow.map((one) => `${one.interface} ${one.intervalMs}`).join()
+    const text = slow.map((link) => `${link.interface} ${link.intervalMs}`).join()
     if (text === lastSlow || linkLines('slow', clock.now()) === undefined) return
     lastSlow = text
     if (slow.length === 0) log.info('all heartbeats follow the profile', { op: 'heartbeats' })
-    for (const [reason, those] of Map.groupBy(slow, ({ why }) => why)) {
-      const interfaces = few(those.map((one) => `${one.interface} every ${one.intervalMs} ms`))
+    for (const [reason, group] of Map.groupBy(slow, ({ why }) => why)) {
+      const interfaces = abbreviate(group.map((link) => `${link.interface} every ${link.intervalMs} ms`))
       log.warn('a longer interval slows down failover', { op: 'heartbeats', reason, interfaces, remedy: SLOW_REMEDIES[reason] })
     }
   }
 
   const reportUnheard = (unheard: readonly UnheardMember[]) => {
-    const members = few(unheard.map((member) => `${member.node} on ${member.interface}`))
+    const members = abbreviate(unheard.map((member) => `${member.node} on ${member.interface}`))
     if (members.join() === lastUnheard) return
     lastUnheard = members.join()
     if (members.length === 0) log.info('no living member is unheard', { op: 'heartbeats' })
@@ -46,11 +47,11 @@ export function createWorkerLog({ clock, log, metrics }: WorkerLogOptions): (mes
   return (message) => {
     switch (message.type) {
       case 'links':
-        links(message)
+        logLinks(message)
         return
       case 'joined':
         metrics.members(message.members.length)
-        log.info('joined', { op: 'memberDiscovery', members: few(message.members), contacted: message.contacted })
+        log.info('joined', { op: 'memberDiscovery', members: abbreviate(message.members), contacted: message.contacted })
         return
       case 'member':
         metrics.members(message.members.length)
@@ -58,7 +59,7 @@ export function createWorkerLog({ clock, log, metrics }: WorkerLogOptions): (mes
           op: 'memberDiscovery',
           member: message.name,
           reason: message.change,
-          members: few(message.members),
+          members: abbreviate(message.members),
         })
         return
       case 'verdict':
@@ -102,11 +103,14 @@ export function createWorkerLog({ clock, log, metrics }: WorkerLogOptions): (mes
   }
 }
 
-/** Lines about links at once, then one a minute: the devices of some pod networks look like links of the LAN. */
+/**
+ * This many lines about interfaces are logged at once, and then one a minute. Some CNIs' devices look like LAN interfaces, and change
+ * often.
+ */
 const LINK_LINES = 10
 const MAX_NAMES = 16
 
-function few(names: readonly string[]): readonly string[] {
+function abbreviate(names: readonly string[]): readonly string[] {
   return names.length <= MAX_NAMES ? names : [...names.slice(0, MAX_NAMES), `and ${names.length - MAX_NAMES} more`]
 }
 

@@ -1,16 +1,23 @@
-/** The latest moves of addresses and the lost nodes, from the reports of the worker. A restart forgets them. */
+/**
+ * Remembers the latest moves of addresses and the lost nodes, for `/owners`. It is built from the worker's reports, and lost in a restart.
+ */
 import type { Ip } from '@clarion/inet'
 import type { Because, FromWorker, OwnerChange } from '../../protocol.ts'
 
 export const MAX_MOVES = 5_000
 const MAX_LOST = 1_000
-/** An address that was without an owner for longer has not moved: it is announced anew. */
+/** If an address had no owner for longer than this, its next owner counts as a new announcement, and not as a move. */
 const LONGEST_VACANCY_MS = 30_000
-/** The best candidate has 3 s to take a new address from a quicker node, and may hear of it a little earlier. Such a correction is no move. */
+/**
+ * For this long after an address appears, a change to a better candidate is not recorded as a move. The best candidate has 3 s to take a
+ * new address from a quicker node, and this speaker may learn of the address a little earlier.
+ */
 const PLACED_WITHIN_MS = 5_000
-/** To a speaker that has just started, every address looks new. */
+/**
+ * For this long after the start, no address counts as newly created, because every address looks new to a speaker that has just started.
+ */
 const LEARNS_ADDRESSES_WITHIN_MS = 10_000
-/** With these reasons, the member of a change is the former holder. */
+/** With these reasons, the field `member` of an OwnerChange names the former link owner. */
 const NAMES_LINK_OWNER: ReadonlySet<Because> = new Set([
   'MemberLost',
   'MemberLeft',
@@ -20,7 +27,9 @@ const NAMES_LINK_OWNER: ReadonlySet<Because> = new Set([
   'BetterCandidate',
 ])
 
-/** Times are milliseconds since the epoch. */
+/**
+ * One move of an address between nodes. `at` is in milliseconds since the epoch, and `outageMs` is null unless this node has measured it.
+ */
 export interface KeptMove {
   readonly address: Ip
   readonly service: string
@@ -38,9 +47,11 @@ export class History {
   readonly #lost = new Map<string, number>()
   /** The last owners of addresses that have none now, the oldest first. */
   readonly #vacated = new Map<Ip, Pick<KeptMove, 'service' | 'from' | 'at'>>()
-  /** The nodes that keep the traffic of addresses while a neighbour stands in. */
+  /**
+   * For each address with a stand-in, the node whose speaker is absent. That node still gets the traffic, so it counts as the owner here.
+   */
   readonly #stoodInFor = new Map<Ip, string>()
-  /** Takeovers by this node that wait for their first announcement. */
+  /** Takeovers by this node whose outage is not known yet. The worker reports it after the first gratuitous announcement. */
   readonly #unmeasured = new Map<Ip, KeptMove>()
   /** When each new address was first seen. */
   readonly #appeared = new Map<Ip, number>()
@@ -56,12 +67,12 @@ export class History {
   }
 
   moves = (): readonly KeptMove[] => this.#moves
-  /** All later moves are kept. */
+  /** Returns the time since which the list of moves is complete. */
   since = (): number => this.#since
-  /** The nodes that fell silent without leaving, with the time of the verdict. */
+  /** Returns the nodes that fell silent without a graceful leave, each with the time at which it was declared lost. */
   lost = (): ReadonlyMap<string, number> => this.#lost
 
-  /** Returns the moves that are new, or have got their outage. */
+  /** Records a message of the worker. Returns the moves that it has added, or whose `outageMs` it has filled in. */
   take(message: FromWorker): readonly KeptMove[] {
     if (message.type === 'owners') return this.#addMoves(message.changes)
     if (message.type === 'outages') return [...message.outagesMs].flatMap(([address, ms]) => this.#addOutage(address, ms) ?? [])

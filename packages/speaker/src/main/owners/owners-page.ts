@@ -1,6 +1,7 @@
 /**
- * Serves `/owners` (core, announce/owners-stream.ts). A client has no queue of lines, only a note of what it has not been told. Its next
- * line is made from the present state when its socket has room. Without clients no timer runs.
+ * Serves `/owners`, a stream of JSON lines about the owners of addresses (the format is in core's announce/owners-stream.ts). Lines are
+ * never queued for a slow client: the page only notes which addresses and moves the client has not been told, and builds the next line
+ * from the present state when the socket has room. Without clients no timer runs.
  */
 import { Readable } from 'node:stream'
 import { OWNERS_PING_MS, type OwnersLine, type SpeakerSummary, STATE_VERSION } from '@clarion/core'
@@ -10,11 +11,12 @@ import type { FromWorker } from '../../protocol.ts'
 import { describeAddress, describeLinks, type StateOptions, stamp } from '../state.ts'
 import { History, type KeptMove, MAX_MOVES } from './history.ts'
 
-/** The port's other connections stay free for the kubelet's probes. */
+/** Streams are limited, so that the health port keeps connections free for the kubelet's probes. */
 export const MAX_CLIENTS = 16
+/** A line has at most this many addresses, and this many moves. */
 const MAX_IN_LINE = 250
 const GATHER_MS = 50
-/** A new speaker may need so long to meet all members. */
+/** A new speaker may need this long to meet all gossip members, so it reports no list of members before. */
 const MEETING_MS = 10_000
 
 export interface OwnersPageOptions
@@ -25,9 +27,10 @@ export interface OwnersPageOptions
 interface Client {
   readonly lines: Readable
   readonly wantsNode: (node: string | undefined) => boolean
+  /** The addresses, and below them the moves, that the client has yet to be told about. */
   readonly addresses: Set<Ip>
   readonly moves: Set<KeptMove>
-  /** The last summary that it got, as JSON. */
+  /** The last summary of the speaker that the client was sent, as JSON. */
   summary: string
   hasRoom: boolean
   isPingDue: boolean

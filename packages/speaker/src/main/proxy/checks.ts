@@ -6,12 +6,12 @@ import * as z from 'zod'
 import type { ProxyChecks } from './readiness.ts'
 
 const HEALTHZ_PORT = 10_256
-/** A slow proxy on a busy node is not broken. */
+/** The timeout of a health request. It is generous, because a slow proxy on a busy node is not broken. */
 const ANSWER_WITHIN_MS = 3_000
 const LONGEST_ANSWER = 4_096
 
 const ofFamily = z.object({ healthy: z.boolean() }).optional()
-/** kube-proxy sends this since 1.33. It adds `status` when it has begun to write rules. */
+/** The body of kube-proxy's `/healthz` since Kubernetes 1.33. `status` appears once kube-proxy has begun to write rules. */
 const proxyHealth = z.object({ healthy: z.boolean(), status: z.object({ IPv4: ofFamily, IPv6: ofFamily }).optional() })
 const FAMILY_NAMES = { ipv4: 'IPv4', ipv6: 'IPv6' } as const
 
@@ -20,25 +20,31 @@ interface Answer {
   readonly body: string
 }
 
-/** In mode nftables kube-proxy serves a healthCheckNodePort only on the node's primary address, so loopback is not enough. */
+/**
+ * Creates the checks. They ask the node's address as well as loopback, because in nftables mode kube-proxy serves a healthCheckNodePort
+ * only on the node's primary address.
+ */
 export function proxyChecks(nodeAddress: string | undefined, healthzPort = HEALTHZ_PORT): ProxyChecks {
   const hosts = ['127.0.0.1', '::1', ...(nodeAddress === undefined ? [] : [nodeAddress])]
   const ownFamily = nodeAddress?.includes(':') ? 'ipv6' : 'ipv4'
-  /** The health port is asked for as long as the speaker runs, so the host that has answered is asked alone. */
-  let answering: string | undefined
+  /** The host that passed the last check. Only it is asked next time, because the health port is polled for as long as the speaker runs. */
+  let healthyHost: string | undefined
   return {
     uptimeMs: 1_000 * uptime(),
     async isSynced(families = [ownFamily]) {
-      answering = await findHost(answering === undefined ? hosts : [answering], healthzPort, (answer) => serves(answer, families))
-      return answering !== undefined
+      healthyHost = await findHost(healthyHost === undefined ? hosts : [healthyHost], healthzPort, (answer) =>
+        serves(answer, families),
+      )
+      return healthyHost !== undefined
     },
     hasLocalEndpoint: async (port) => (await findHost(hosts, port, ({ isOk }) => isOk)) !== undefined,
   }
 }
 
 /**
- * The status code alone misleads both ways. kube-proxy answers 200 before it has written a rule. It answers 503 when only a family fails that
- * nobody uses, and when its Node is about to be deleted.
+ * Whether an answer of `/healthz` shows that the proxy serves these families. The body counts if it can be parsed, because the status
+ * code misleads both ways: kube-proxy answers 200 before it has written a rule, and 503 when only an unused family fails, or when its
+ * Node is about to be deleted.
  */
 function serves({ isOk, body }: Answer, families: readonly Family[]): boolean {
   const health = parseHealth(body)
@@ -55,7 +61,7 @@ function parseHealth(body: string): z.infer<typeof proxyHealth> | undefined {
   }
 }
 
-/** Returns the first host whose answer passes. */
+/** Asks all hosts at once, and resolves with the first whose answer passes, or with undefined if none does. */
 function findHost(hosts: readonly string[], port: number, passes: (answer: Answer) => boolean): Promise<string | undefined> {
   const check = async (host: string): Promise<string> => (passes(await fetchHealthz(host, port)) ? host : Promise.reject())
   return Promise.any(hosts.map(check)).catch(() => undefined)

@@ -5,12 +5,12 @@
  * Cilium's health port answers before the node forwards, so after a boot its taint counts too. The taint needs no limit, because it only
  * makes the node the last choice.
  *
- * With the taint, the speaker takes no address from a living candidate, and offers others the addresses that it has. It lowers its
- * routes and withholds none, because no other node may have a session. Each speaker decides this for itself, so the ranking stays that
- * of earlier releases.
+ * While the node has that taint, the speaker takes no address from a living candidate, and offers its own addresses to the others. It
+ * lowers its BGP routes but withholds none, because it may be the only node with a session. Each speaker decides this for itself, so the
+ * order of candidates stays the same as in earlier releases.
  *
- * The waits after a boot stand in the speaker's ConfigurationState, where the controller and the commands read them. The wait for an
- * endpoint is over before a report could be read, so the speaker only logs if it runs out.
+ * The waits after a boot are written to the speaker's ConfigurationState, where the controller and the CLI read them. The wait for a
+ * Service's local endpoint is over before anyone could read a report, so the speaker only logs if it times out.
  */
 
 import type { ClusterFacts } from '@clarion/cluster'
@@ -18,12 +18,12 @@ import type { BootWait, ServiceKey } from '@clarion/core'
 import type { Family } from '@clarion/inet'
 import { type Clock, type Log, lastingLog } from '@clarion/program'
 
-/** The health checks of the proxy. They never reject. */
+/** The health checks of the service proxy. No method rejects. */
 export interface ProxyChecks {
   readonly uptimeMs: number
-  /** The proxy has written its rules for these families, by default for that of the node's address. */
+  /** Whether the proxy has written its rules for these families. The default is the family of the node's address. */
   isSynced(families?: readonly Family[]): Promise<boolean>
-  /** The proxy has a local endpoint for the Service with this healthCheckNodePort. */
+  /** Whether the proxy knows an endpoint on this node for the Service with this healthCheckNodePort. */
   hasLocalEndpoint(port: number): Promise<boolean>
 }
 
@@ -36,7 +36,7 @@ export interface ProxyReadinessOptions {
   readonly log: Log
 }
 
-/** A wait has ended for these Services. Without a list, it was the wait after the boot. */
+/** Called when the wait for the proxy has ended for these Services, or with undefined when the wait after the boot has ended. */
 type Listener = (services: readonly ServiceKey[] | undefined) => void
 
 interface Polling {
@@ -44,27 +44,32 @@ interface Polling {
   readonly timeoutMs: number
 }
 
-/** The kernel keeps the proxy's rules, so a node that has been up for longer has them, even while its proxy restarts. */
+/**
+ * The speaker waits for the proxy only if the node's uptime is below this. Later the kernel has the rules, even while the proxy restarts.
+ */
 export const JUST_BOOTED_MS = 300_000
 const AFTER_BOOT: Polling = { everyMs: 250, timeoutMs: 30_000 }
 /** kube-proxy writes its rules at most once a second (minSyncPeriod). */
 const FOR_ENDPOINT: Polling = { everyMs: 100, timeoutMs: 2_000 }
-/** Cilium's operator sets its taint when the kubelet has reported the boot, which can be after the speaker's first facts. */
+/**
+ * For this long after the speaker first sees its Node, Cilium's taint is attributed to the boot. Cilium's operator sets the taint only
+ * when the kubelet has reported the boot, which can be after the speaker has started.
+ */
 const TAINT_COMES_WITHIN_MS = 30_000
-/** Further Services are announced without a wait. */
+/** At most this many Services wait for the proxy at a time. Further Services are announced without a wait. */
 export const MAX_WAITING = 32
 
 export class ProxyReadiness {
   readonly #options: ProxyReadinessOptions
   readonly #lasting: ReturnType<typeof lastingLog>
   readonly #listeners: Listener[] = []
-  /** Local Services with an endpoint on this node. */
+  /** The Services with `externalTrafficPolicy: Local` that have an endpoint on this node. */
   readonly #servedHere = new Set<ServiceKey>()
   readonly #cancelWait = new Map<ServiceKey, () => void>()
   #cancelBootWait: (() => void) | undefined
-  /** A taint that appears after this time belongs to an update of Cilium. */
+  /** A taint that appears after this time is ignored, because it comes from an update of Cilium and not from the boot. */
   #bootEndsAt = -Infinity
-  /** The agent of the CNI has not been ready since the boot, so the node forwards nothing. It changes only in `update`. */
+  /** True while the CNI's agent has not been ready since the boot, so that the node forwards nothing. It changes only in `update`. */
   #lacksCniAgent = false
 
   constructor(options: ProxyReadinessOptions) {
@@ -78,7 +83,7 @@ export class ProxyReadiness {
     return this.#cancelBootWait === undefined
   }
 
-  /** The wait after the boot, in the word that reports use. */
+  /** Returns what the node still waits for after its boot, as the ConfigurationState names it. */
   bootWait(): BootWait | undefined {
     if (this.#lacksCniAgent) return 'WaitsForCNIAgent'
     return this.isReady() ? undefined : 'WaitsForProxy'
@@ -93,7 +98,10 @@ export class ProxyReadiness {
     this.#listeners.push(listener)
   }
 
-  /** Runs before the announcers see a change. Without a list it reads the first facts, whose endpoints the proxy has known for long. */
+  /**
+   * Starts and cancels waits for the changed Services. It must run before the announcers see the change. `changed` is undefined for the
+   * first sync, which starts no wait, because the proxy has long known those endpoints.
+   */
   update(changed: Iterable<ServiceKey> | undefined): void {
     const { checks, facts } = this.#options
     if (checks === undefined) return

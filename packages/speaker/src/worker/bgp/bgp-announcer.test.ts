@@ -195,7 +195,7 @@ test('a peer that stays down is logged once, and a removed one leaves no timer',
   expect([log, clock.waiting()]).toEqual([['BGP session down ConnectionLost', 'failed to connect to peer ConnectionRefused'], 0])
 })
 
-test('BFD runs before the router accepts a connection, and again when its VRF is made anew', async () => {
+test('BFD runs before the router accepts a connection, and again when its VRF is created again', async () => {
   const { announcer, routerBfd, clock, neighbor } = await startAnnouncer({ bfd: undefined })
   const withVrf = (index: number) =>
     announcer.setLinks(mapOf(aLink({ addresses: [{ ip: NODE, prefixLength: 24 }] }), aLink({ index, name: 'red' })))

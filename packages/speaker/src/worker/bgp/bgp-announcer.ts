@@ -1,4 +1,4 @@
-/** BGP in the fast worker: a `Peer` for each router, BFD beside it, the reports about both, and the way out when the speaker stops. */
+/** The worker's half of BGP. It runs a `Peer` for each router and the BFD sessions, reports their status, and drains them on shutdown. */
 import { crc32 } from 'node:zlib'
 import { BfdSessions, type OpenUdp, sessionKey, type WantedSession } from '@clarion/bfd'
 import { type Ends, isOnLink, Peer, restartSeconds, type Transport } from '@clarion/bgp'
@@ -12,18 +12,30 @@ import { planSessions, type SessionConfig } from './plan-sessions.ts'
 import { RouteTable } from './route-table.ts'
 
 const COUNTS_EVERY_MS = 1_000
-/** Routers get this long to move the traffic to other nodes while the lowered routes still work. */
+/**
+ * On shutdown, routes are first lowered (made less preferred) for this long, so that routers move the traffic while the routes still work.
+ */
 const LOWERED_MS = 1_000
 const WITHDRAWN_MS = 200
-/** The router shall read the Cease before BFD's AdminDown, or it shows a BFD failure as the reason. */
+/** The pause between BGP's Cease and BFD's AdminDown. A router that reads them in the other order shows a BFD failure as the reason. */
 const CEASED_MS = 50
-/** FRR replaces its BFD session when BGP comes up, and sends Down on the old one. */
+/**
+ * A BFD Down from the router is ignored in a BGP session younger than this. FRR replaces its BFD session when BGP comes up, and sends Down
+ * on the old one.
+ */
 const BFD_REPLACED_WITHIN_MS = 3_000
-/** A longer wait for BFD would delay every start, and use up the time of a graceful restart. */
+/**
+ * The longest that a new speaker waits for BFD before it dials. More would delay every start, and use up the time of a graceful restart.
+ */
 const LONGEST_BFD_WAIT_MS = 10_000
-/** A router whose old session ends within that wait sends at least this often. Many routers begin BFD only after BGP, and stay silent. */
+/**
+ * The shorter wait for BFD, if the router's old session has not been heard. A router whose old session would end within the longest wait
+ * sends at least this often. Many routers start BFD only after BGP, and stay silent until then.
+ */
 const SILENT_BFD_WAIT_MS = LONGEST_BFD_WAIT_MS / 3
-/** Network daemons remove the default route for a moment when they renew a lease. The session to the last gateway outlasts that. */
+/**
+ * A session to a default gateway survives this long without any default route, because network daemons remove it briefly to renew a lease.
+ */
 const WITHOUT_GATEWAY_MS = 5_000
 
 export interface BgpOptions {
@@ -31,7 +43,7 @@ export interface BgpOptions {
   readonly clock: Clock
   readonly random: () => number
   readonly report: (message: FromBgpWorker | Extract<FromWorker, { type: 'log' }>) => void
-  /** A session runs from this address of the node. The call is repeated at each change of a session. */
+  /** Called with the local address of each session that has sent an OPEN. The call is repeated whenever any session changes. */
   readonly onLocalAddress?: (local: Ip) => void
 }
 
@@ -43,7 +55,7 @@ export interface BgpSockets {
 interface Running {
   readonly config: SessionConfig
   readonly peer: Peer
-  /** The node has no default route, so the session ends then. */
+  /** Set while the node has no default route: the time at which this session to the former gateway is closed. */
   endsAt?: number
 }
 
@@ -97,7 +109,7 @@ export class BgpAnnouncer implements Announcer<ToBgpWorker> {
     this.#updatePeers()
   }
 
-  /** Routers shall prefer other nodes while the verdict on its health ranks this one last. */
+  /** Lowers all routes, or restores them. They are lowered while this node is unhealthy, so that routers prefer other nodes. */
   setLowered(isLowered: boolean): void {
     if (this.#phase === 'serving') this.#setMode(isLowered ? 1 : 0)
   }
@@ -123,6 +135,7 @@ export class BgpAnnouncer implements Announcer<ToBgpWorker> {
     this.#bfd.close()
   }
 
+  /** Ends sessions gracefully: lowers the routes one more step, withdraws them, sends Cease, and finally ends BFD. */
   async #endSessions(peers: readonly Peer[]): Promise<void> {
     const { clock, node } = this.#options
     const wait = (ms: number) => new Promise<void>((resolve) => clock.after(ms, resolve))
@@ -145,7 +158,10 @@ export class BgpAnnouncer implements Announcer<ToBgpWorker> {
     for (const peer of this.#peers()) peer.compareRoutes()
   }
 
-  /** Peers wait for the links: without them a family has no next hop, and its End-of-RIB would delete the routes of the last speaker. */
+  /**
+   * Starts, reconfigures and ends sessions to match the configured peers. It does nothing until the interfaces are known: without them a
+   * family has no next hop, and its End-of-RIB would delete the previous speaker's routes.
+   */
   #updatePeers(): void {
     if (this.#links === undefined || this.#phase !== 'serving') return
     const { sessions, undialled } = planSessions(this.#configs, this.#links)
@@ -169,11 +185,13 @@ export class BgpAnnouncer implements Announcer<ToBgpWorker> {
     this.#updateSoon()
   }
 
-  /** False: the session has another reason to end, or its time is up. */
+  /**
+   * Whether to keep a session that is no longer planned. It is kept for WITHOUT_GATEWAY_MS if the only reason is a missing default route.
+   */
   #keepWithoutGateway(running: Running, undialled: readonly Undialled[]): boolean {
     const { clock, report } = this.#options
     const { name, gateway } = running.config
-    if (gateway === undefined || !undialled.some((one) => one.name === name && one.reason === 'NoGateway')) return false
+    if (gateway === undefined || !undialled.some((peer) => peer.name === name && peer.reason === 'NoGateway')) return false
     const fields = { peer: name, gateway, forMs: WITHOUT_GATEWAY_MS }
     if (running.endsAt === undefined) report({ type: 'log', level: 'info', msg: 'session kept without a default route', fields })
     running.endsAt ??= clock.now() + WITHOUT_GATEWAY_MS
@@ -194,8 +212,9 @@ export class BgpAnnouncer implements Announcer<ToBgpWorker> {
   }
 
   /**
-   * FRR ignores a new speaker's BFD until the session of the last speaker has timed out. If BGP is up again by then, FRR resets it and drops
-   * the routes. The router's own intervals can lengthen that time, so a speaker that may be restarting dials when its BFD is up.
+   * Returns how much longer a peer shall wait for BFD before it dials. FRR ignores a new speaker's BFD until the session of the previous
+   * speaker has timed out. If BGP is up again by then, FRR resets it and drops the routes. The router's own intervals can lengthen that
+   * time, so a speaker that may be restarting dials when its BFD is up.
    */
   #bfdWaitMs(key: string, ends: Ends): number {
     const config = this.#running.get(key)?.config
@@ -263,13 +282,14 @@ export class BgpAnnouncer implements Announcer<ToBgpWorker> {
 }
 
 /**
- * MetalLB derives the same identifier for a session without an IPv4 address. Junos and older FRR refuse one in 0/8, 127/8 or 224/3, so
- * those are moved. Another address of the node would not do: many, such as that of docker0, are the same on all nodes.
+ * Derives a BGP router ID from the node's name, for sessions without an IPv4 address, in the same way as MetalLB. IDs in 0/8, 127/8 or
+ * 224/3 get another first byte, because Junos and older FRR refuse them. Another address of the node would not do: many, such as that of
+ * docker0, are the same on all nodes.
  */
 export function identifierOf(node: string): Ip {
-  const b = Buffer.alloc(4)
-  b.writeUInt32LE(crc32(node))
-  const first = b.readUInt8(0)
-  if (first === 0 || first === 127 || first >= 224) b[0] = 1 + (first % 126)
-  return ipv4At(b, 0)
+  const bytes = Buffer.alloc(4)
+  bytes.writeUInt32LE(crc32(node))
+  const first = bytes.readUInt8(0)
+  if (first === 0 || first === 127 || first >= 224) bytes[0] = 1 + (first % 126)
+  return ipv4At(bytes, 0)
 }

@@ -10,7 +10,7 @@ export type LoadBgp = (options: BgpOptions) => Promise<BgpAnnouncer>
 export class LazyBgp implements Announcer<ToBgpWorker> {
   readonly #load: LoadBgp
   readonly #options: BgpOptions
-  /** Callbacks of one promise run in order, so no message overtakes another. */
+  /** The announcer, once loading has begun. All calls are chained to this one promise, so they run in the order in which they were made. */
   #announcer: Promise<BgpAnnouncer | undefined> | undefined
   #links: ReadonlyMap<number, Link> | undefined
   #isLowered = false
@@ -51,7 +51,10 @@ export class LazyBgp implements Announcer<ToBgpWorker> {
     if (this.#links !== undefined) this.setLinks(this.#links)
   }
 
-  /** A failure of BGP must not end the thread, which also runs layer 2. */
+  /**
+   * Calls the announcer when it is loaded, or does nothing if loading has not begun. Errors are only logged, because this thread also runs
+   * layer 2.
+   */
   async #call(method: (announcer: BgpAnnouncer) => unknown): Promise<void> {
     await this.#announcer?.then((announcer) => announcer && method(announcer)).catch((error) => this.#reportFailure(error))
   }

@@ -1,4 +1,4 @@
-/** The entry of the bundle speaker-bgp.mjs. */
+/** Starts BGP on real sockets. This file is the entry of the bundle speaker-bgp.mjs, which the worker loads on demand. */
 import { openUdp } from '@clarion/bfd'
 import { socketTransport } from '@clarion/bgp'
 import { BgpAnnouncer, type BgpOptions } from './bgp-announcer.ts'

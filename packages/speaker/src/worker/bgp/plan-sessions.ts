@@ -1,4 +1,4 @@
-/** The sessions that this node's peers ask for now. A default gateway becomes one session for each next hop. */
+/** Works out which BGP sessions this node's peers need. A peer that means "the default gateway" gets one session for each next hop. */
 import { isLinkLocal, type PeerConfig } from '@clarion/bgp'
 import { findGateways, type Gateway, type Link } from '@clarion/link/rules'
 import type { PeerStatus, ResolvedPeer, Undialled } from '../../bgp-protocol.ts'
@@ -6,7 +6,10 @@ import type { PeerStatus, ResolvedPeer, Undialled } from '../../bgp-protocol.ts'
 export type SessionConfig = Omit<ResolvedPeer, 'at'> & Pick<PeerConfig, 'at'> & Pick<PeerStatus, 'gateway'>
 
 export interface SessionPlan {
-  /** The key stays while the BGPPeer has the same router, so a session survives when its peer gets the annotation. */
+  /**
+   * The sessions, keyed by the peer's name and the router's address. Other changes of a BGPPeer, such as an annotation, keep the key and
+   * so the session.
+   */
   readonly sessions: ReadonlyMap<string, SessionConfig>
   readonly undialled: readonly Undialled[]
 }
@@ -35,7 +38,10 @@ export function planSessions(peers: readonly ResolvedPeer[], links: readonly Lin
 
 const nameGateway = ({ ip, link }: Gateway): string => (isLinkLocal(ip) ? `${ip}%${link}` : ip)
 
-/** A router keeps one session for each address of a node, so a peer that names the gateway goes first. */
+/**
+ * Whether the first peer explicitly names this gateway of `peer`. The explicit peer then wins, because a router keeps only one session for
+ * each address of a node.
+ */
 function hasSession({ at, port, vrf }: ResolvedPeer, peer: ResolvedPeer, { ip, link }: Gateway): boolean {
   if (port !== peer.port) return false
   if (isLinkLocal(ip)) return 'interface' in at && at.interface === link

@@ -1,14 +1,16 @@
-/** The routes that the main thread wants, as each peer shall get them. */
+/**
+ * The worker's copy of the routes that the main thread wants announced. It gives each peer its own view, lowered or withdrawn by `mode`.
+ */
 import type { RouteAttributes, WantedRoutes } from '@clarion/bgp'
 import type { AttributeSet, RouteDelta } from '../../bgp-protocol.ts'
 
-/** A set as it is wanted, lowered once, and lowered twice. */
+/** Three versions of a set of attributes, indexed by `RouteTable.mode`: unchanged, lowered once, and lowered twice. */
 type Variants = readonly AttributeSet[]
 
 const MAX_SHARED_SETS = 1_000
 
 export class RouteTable {
-  /** All routes are lowered this many times: once on an unhealthy node, and once more before it leaves. */
+  /** How many steps all routes are lowered (made less preferred): one while the node is unhealthy, and one more while the speaker stops. */
   mode: 0 | 1 | 2 | 'withdrawn' = 0
   readonly #routes = new Map<string, Variants>()
   readonly #shared = new Map<string, Variants>()
@@ -29,7 +31,7 @@ export class RouteTable {
     }
   }
 
-  /** Equal sets of different messages become one object, which each session encodes once. */
+  /** Returns the variants of a set. Equal sets from different messages share one object, so that each session encodes them only once. */
   #shareSet(normal: AttributeSet): Variants {
     const key = JSON.stringify([...normal])
     const known = this.#shared.get(key)
@@ -41,7 +43,10 @@ export class RouteTable {
   }
 }
 
-/** A route that is lowered already loses one step more, so that traffic still leaves a cordoned node while all its rivals are unhealthy too. */
+/**
+ * Makes a route one step less preferred. An already lowered route gets a longer AS path and a higher MED, so that traffic still leaves a
+ * cordoned node while all other nodes are lowered for being unhealthy.
+ */
 const lowerRoute = (route: RouteAttributes): RouteAttributes =>
   route.lowered ? { ...route, prepend: route.prepend + 1, med: route.med + 1 } : { ...route, lowered: true }
 

@@ -1,7 +1,7 @@
 /**
- * Finds out whether this node still reaches any member. A failed probe leaves open which of two nodes has the fault, and gossip's verdicts
- * about all members take many seconds. So the members are dialled in turn until one answers. Every ack or nack counts, however late,
- * because a full queue is no fault.
+ * Finds out quickly whether this node still reaches any gossip member. A failed gossip probe leaves open which of the two nodes is at
+ * fault, and gossip needs many seconds to declare all members dead. So after a failed probe the members are dialled in turn until one
+ * answers. Every ack or nack counts as contact, however late, because a full queue is no fault.
  *
  *     InTouch ── a probe fails or is overdue ──▶ InDoubt ── 1.5 probe intervals ──▶ OutOfTouch     Any answer leads back, also to a probe.
  */
@@ -10,13 +10,19 @@ import type { Member } from 'memberlist-ts'
 
 export type ContactState = 'InTouch' | 'InDoubt' | 'OutOfTouch'
 
-/** The probes of all nodes fail within one interval. So after a fault of all, each is in doubt before the first is out of touch. */
+/**
+ * The doubt lasts this many probe intervals. When the network fails for all nodes, each has a failed probe within one interval, so all are
+ * InDoubt before the first is OutOfTouch.
+ */
 const DOUBT_INTERVALS = 1.5
-/** The next probe has failed this long after an answer. A node that was suspected probes more slowly, and must not doubt later for that. */
+/**
+ * Doubt also begins after this many probe intervals without any answer, by when the next probe should have failed. A node that was
+ * suspected probes more slowly, and must not begin to doubt later because of that.
+ */
 const OVERDUE_INTERVALS = 2
 /**
- * A node dials each member at most twice a second, and at most ten members. It does not slow down when it is out of touch: after a fault of
- * all, a node that is back later than the others would lose its addresses.
+ * A node in doubt dials each member at most twice a second, and at most ten members a second. It does not slow down when it is
+ * OutOfTouch: after a network failure of all nodes, a node that recovered later than the others would lose its addresses.
  */
 const DIAL_AGAIN_MS = 500
 const DIAL_NEXT_MS = 100
@@ -25,7 +31,7 @@ export interface ContactOptions {
   readonly clock: Clock
   readonly probeIntervalMs: number
   readonly others: () => readonly Member[]
-  /** Whether the member at this address has answered. */
+  /** Dials the member at this address, and resolves with whether it has answered. */
   readonly dial: (address: string) => Promise<boolean>
 }
 
@@ -65,7 +71,10 @@ export class Contact {
     this.#cancelTimer = this.#options.clock.after(ms, run)
   }
 
-  /** Suspects come last. Without any member, the list of members says all. */
+  /**
+   * Dials the next member, and schedules the one after. Suspects come last. Without other members the doubt ends, as the empty list says
+   * enough.
+   */
   #dial(turn: number): void {
     const { others, dial } = this.#options
     const members = others().toSorted((a, b) => Number(a.state !== 'alive') - Number(b.state !== 'alive'))

@@ -1,7 +1,7 @@
 /**
- * The gossip of this speaker: opens it, and keeps it reachable for the others. A node may get another address at any time (DHCP), and its
- * pod keeps the former one for as long as it lives, also for containers that start later. So the addresses of this host decide: when ours is
- * gone, its successor on the same link is bound, and every member is informed.
+ * Opens this speaker's gossip (memberlist), and keeps it reachable when the node's IP changes. DHCP can change that IP at any time, but
+ * the pod keeps the old one for as long as it lives, even for containers that start later. So this file follows the host's addresses:
+ * when the gossip address is gone, it binds the address that replaced it on the same interface, and informs every member.
  */
 import { cidrContains, cidrOf, familyOf, type Ip, ipToInt, parseIp } from '@clarion/inet'
 import type { Link } from '@clarion/link/rules'
@@ -13,26 +13,30 @@ import { Contact, type ContactState } from './contact.ts'
 
 const BIND_RETRY_MS = 500
 /**
- * The number of members that are informed of our new address at the same time, and how long an unreachable one is tried: routes come a
- * moment after an address.
+ * After a change of address, this many members are informed at a time. An unreachable member is retried, because routes appear a moment
+ * after an address.
  */
 const EXCHANGES_AT_ONCE = 32
 const EXCHANGE_TRIES = 10
 const EXCHANGE_AGAIN_MS = 500
 const EXCHANGE_MS = 1_000
-/** An exchange takes two round trips. Behind a full queue they take seconds, and a late answer still shows contact. */
+/**
+ * The timeout when Contact dials a member. An exchange takes two round trips, which last seconds behind a full queue, and a late answer
+ * still shows contact.
+ */
 const CONTACT_MS = 4_000
+/** A conflict about a member's name is passed on only when it has lasted this long. */
 const CONFLICT_MS = 10_000
 const CONFLICT_FORGOTTEN_MS = 60_000
 const MAX_CONFLICTS = 100
-/** Members that know the new gossip key use it within a minute after its arrival. */
+/** Members that still use a former gossip key after this time are reported. A member that has the new key uses it within a minute. */
 const FORMER_KEY_MS = 120_000
 const MAX_KEYS = 8
-/** Links come and go with pods, so the members learn of new metadata once in this time at most. */
+/** New metadata is published at most once in this time, because interfaces come and go with pods. */
 const META_EVERY_MS = 5_000
 const WILDCARDS: readonly string[] = ['0.0.0.0', '::']
 
-/** An address of this host, and its link. */
+/** An IP of this host, with the name of its interface. The name is empty while the IP has not been seen on any interface. */
 export interface HostAddress extends LinkAddress {
   readonly link: string
 }
@@ -42,21 +46,23 @@ export interface GossipDeps {
   readonly clock: Clock
   readonly options: Pick<MemberlistOptions, 'random' | 'transport' | 'onDrop' | 'log'>
   readonly report: (message: FromWorker) => void
-  /** Whether the others can reach us; false from the moment when they take over. */
+  /**
+   * Called with false when the gossip address has been gone for so long that other nodes take over, and with true when there is one again.
+   */
   readonly onReachable: (isReachable: boolean) => void
 }
 
 export interface Gossip {
-  /** Waits for a port that a predecessor still holds. Never resolves after `stop`. */
+  /** Binds the gossip port, and retries while that fails, as when the previous speaker still has it. Never resolves after `stop`. */
   open(secretKey: Uint8Array | undefined): Promise<Memberlist>
-  /** All links of this host, after a change of any. */
+  /** Takes all interfaces of this host. It must be called whenever any of them changes. */
   links(all: Iterable<Pick<Link, 'name' | 'addresses'>>): void
-  /** The address of this speaker's pod, from the cluster. */
+  /** Sets the IP of this speaker's pod, according to the API server. */
   podAddress(address: Ip | undefined): void
-  /** The Secret was replaced: this key is the newest from now on. It may come before `open`. */
+  /** Adds the key of a replaced Secret as the newest key. It may be called before `open`. */
   addKey(secretKey: Uint8Array, aliases?: readonly Uint8Array[], revoked?: readonly Uint8Array[]): void
   setMeta(meta: Uint8Array): void
-  /** Binds no address any more. */
+  /** Stops binding addresses and dialling members. It does not close the memberlist that `open` has returned. */
   stop(): void
   members(): readonly Member[]
   health(): number
@@ -66,13 +72,13 @@ export interface Gossip {
 export function createGossip({ bindAddress, bindPort, config }: GossipOptions, deps: GossipDeps): Gossip {
   const { node, clock, options, report, onReachable } = deps
   const isWildcard = WILDCARDS.includes(bindAddress)
-  const former = new Set<string>([bindAddress])
+  const formerAddresses = new Set<string>([bindAddress])
   let list: Memberlist | undefined
-  let pod: Ip | undefined
-  let here: readonly HostAddress[] | undefined
-  /** The address under which others reach us; undefined: the library finds it out. */
-  let home: HostAddress | undefined = isWildcard ? undefined : { link: '', ip: bindAddress, prefixLength: 0 }
-  let cancelCut: (() => void) | undefined
+  let podIp: Ip | undefined
+  let hostAddresses: readonly HostAddress[] | undefined
+  /** The address at which other members reach this speaker. While it is undefined, memberlist chooses one. */
+  let advertised: HostAddress | undefined = isWildcard ? undefined : { link: '', ip: bindAddress, prefixLength: 0 }
+  let cancelUnreachable: (() => void) | undefined
   let isReachable = true
   let isMoving = false
   let isStopped = false
@@ -84,12 +90,16 @@ export function createGossip({ bindAddress, bindPort, config }: GossipOptions, d
       ? { bindAddress, ...(address === undefined ? {} : { advertiseAddress: address }) }
       : { bindAddress: address ?? bindAddress }
 
-  /** If the pod list has our present address, no other node has our name, whatever a member has heard last. */
+  /**
+   * Whether a member with our name is an earlier instance of this speaker, and not another node. That is always so if our pod has the
+   * address that we advertise, whatever address a member has heard last.
+   */
   const isFormerSelf = ({ address, state }: Member): boolean =>
-    state === 'dead' || former.has(address) || (pod !== undefined && pod === home?.ip)
+    state === 'dead' || formerAddresses.has(address) || (podIp !== undefined && podIp === advertised?.ip)
 
   const pause = (ms: number) => new Promise<void>((resolve) => clock.after(ms, resolve))
 
+  /** Exchanges the member list with one address, and resolves with whether that succeeded in time. */
   const exchange = async (address: string, withinMs = EXCHANGE_MS): Promise<boolean> => {
     const limit = new AbortController()
     const cancel = clock.after(withinMs, () => limit.abort())
@@ -106,35 +116,38 @@ export function createGossip({ bindAddress, bindPort, config }: GossipOptions, d
   const contact = new Contact({ clock, probeIntervalMs: config.probeInterval, others, dial })
 
   const exchangeWithMembers = async () => {
-    const left = others().map(({ address }) => address)
+    const remaining = others().map(({ address }) => address)
     const exchangeInTurn = async () => {
-      for (let address = left.shift(); address !== undefined; address = left.shift()) {
+      for (let address = remaining.shift(); address !== undefined; address = remaining.shift()) {
         for (let i = 0; i < EXCHANGE_TRIES && !isStopped && !(await exchange(address)); i++) await pause(EXCHANGE_AGAIN_MS)
       }
     }
     await Promise.all(Array.from({ length: EXCHANGES_AT_ONCE }, exchangeInTurn))
   }
 
-  const setReachable = (is: boolean) => {
-    cancelCut?.()
-    cancelCut = undefined
-    if (isReachable !== is) onReachable(is)
-    isReachable = is
+  const setReachable = (reachable: boolean) => {
+    cancelUnreachable?.()
+    cancelUnreachable = undefined
+    if (isReachable !== reachable) onReachable(reachable)
+    isReachable = reachable
   }
 
-  /** The others miss us: one probe, then at least the time of a suspicion. No node takes over from a node that is alone. */
-  const startCut = () => {
+  /**
+   * Called while the host has no address for gossip. Marks this node unreachable when the others will have declared it dead: after one
+   * probe and the shortest suspicion. A node without other members stays reachable, because nobody could take over from it.
+   */
+  const scheduleUnreachable = () => {
     const timeoutMs = (1 + config.suspicionMult) * config.probeInterval
-    if (cancelCut !== undefined || !isReachable || timeoutMs === 0 || (list?.members().length ?? 0) < 2) return
-    report({ type: 'log', level: 'warn', msg: 'gossip address gone', fields: { address: home?.ip } })
-    cancelCut = clock.after(timeoutMs, () => setReachable(false))
+    if (cancelUnreachable !== undefined || !isReachable || timeoutMs === 0 || (list?.members().length ?? 0) < 2) return
+    report({ type: 'log', level: 'warn', msg: 'gossip address gone', fields: { address: advertised?.ip } })
+    cancelUnreachable = clock.after(timeoutMs, () => setReachable(false))
   }
 
   const reportMove = (from: string | undefined, to: string) =>
     report({ type: 'log', level: 'warn', msg: 'gossip address changed', fields: { from, to } })
 
   const moveTo = async (next: HostAddress) => {
-    const before = home?.ip
+    const before = advertised?.ip
     try {
       await list?.move(bindingFor(next.ip))
     } catch (error) {
@@ -142,43 +155,43 @@ export function createGossip({ bindAddress, bindPort, config }: GossipOptions, d
       await pause(BIND_RETRY_MS)
       return
     }
-    if (before !== undefined) former.add(before)
-    former.delete(next.ip)
-    home = next
+    if (before !== undefined) formerAddresses.add(before)
+    formerAddresses.delete(next.ip)
+    advertised = next
     reportMove(before, next.ip)
     setReachable(true)
     void exchangeWithMembers()
   }
 
-  /** The address under which the others should reach us; undefined: none. */
-  const wanted = (): HostAddress | undefined => {
-    const find = (address: string | undefined) => here?.find(({ ip }) => ip === address)
-    return find(bindAddress) ?? find(pod) ?? find(home?.ip) ?? successor(home, here ?? [])
+  /** Returns the host's address that gossip should use, or undefined if none fits. */
+  const chooseAddress = (): HostAddress | undefined => {
+    const find = (address: string | undefined) => hostAddresses?.find(({ ip }) => ip === address)
+    return find(bindAddress) ?? find(podIp) ?? find(advertised?.ip) ?? successor(advertised, hostAddresses ?? [])
   }
 
-  const look = async () => {
-    if (list === undefined || here === undefined || isMoving || isStopped) return
-    const next = wanted()
-    if (next === undefined) startCut()
-    else if (next.ip === home?.ip) {
-      home = next
+  const reconcileAddress = async () => {
+    if (list === undefined || hostAddresses === undefined || isMoving || isStopped) return
+    const next = chooseAddress()
+    if (next === undefined) scheduleUnreachable()
+    else if (next.ip === advertised?.ip) {
+      advertised = next
       setReachable(true)
     } else {
       isMoving = true
       await moveTo(next)
       isMoving = false
-      await look()
+      await reconcileAddress()
     }
   }
 
   return {
     async open(secretKey) {
       while (!isStopped) {
-        home = wanted() ?? home
+        advertised = chooseAddress() ?? advertised
         try {
           const opened = await createMemberlist({
             ...options,
-            ...bindingFor(home?.ip),
+            ...bindingFor(advertised?.ip),
             name: node,
             meta: meta.forOpening(),
             bindPort,
@@ -191,13 +204,13 @@ export function createGossip({ bindAddress, bindPort, config }: GossipOptions, d
             await opened.shutdown()
             break
           }
-          list = patient(opened, clock)
+          list = withLastingConflicts(opened, clock)
           keys.addWaiting()
           meta.publish()
-          if (!isWildcard && home !== undefined && home.ip !== bindAddress) reportMove(bindAddress, home.ip)
+          if (!isWildcard && advertised !== undefined && advertised.ip !== bindAddress) reportMove(bindAddress, advertised.ip)
           const self = parseIp(opened.members().find(({ name }) => name === node)?.address ?? '')
-          home ??= self && { link: '', ip: self, prefixLength: 0 }
-          void look()
+          advertised ??= self && { link: '', ip: self, prefixLength: 0 }
+          void reconcileAddress()
           return list
         } catch (error) {
           report({ type: 'fault', fault: 'GossipNotBound', fields: { error: String(error) } })
@@ -207,12 +220,12 @@ export function createGossip({ bindAddress, bindPort, config }: GossipOptions, d
       return new Promise(() => {})
     },
     links(all) {
-      here = Array.from(all).flatMap(({ name: link, addresses }) => addresses.map((address) => ({ ...address, link })))
-      void look()
+      hostAddresses = Array.from(all).flatMap(({ name: link, addresses }) => addresses.map((address) => ({ ...address, link })))
+      void reconcileAddress()
     },
     podAddress(address) {
-      pod = address
-      void look()
+      podIp = address
+      void reconcileAddress()
     },
     addKey: keys.add,
     setMeta: meta.set,
@@ -228,7 +241,7 @@ export function createGossip({ bindAddress, bindPort, config }: GossipOptions, d
 
 interface KeyRotation {
   add: Gossip['addKey']
-  /** Gossip is open: it gets the keys that came before. */
+  /** Passes on the keys that were added before gossip was open. */
   addWaiting(): void
   stop(): void
 }
@@ -264,23 +277,23 @@ function rotateKeys(list: () => Memberlist | undefined, { clock, report }: Gossi
 
 interface MetaPublisher {
   set(meta: Uint8Array): void
-  /** The metadata with which gossip is opened. */
+  /** Returns the metadata with which to open gossip, and records it as published. */
   forOpening(): Uint8Array
-  /** Sends the metadata if the members have another. */
+  /** Publishes the metadata if it has changed, unless the last update was less than META_EVERY_MS ago. */
   publish(): void
 }
 
 function publishMeta(list: () => Memberlist | undefined, clock: Clock): MetaPublisher {
   let wanted: Uint8Array = new Uint8Array()
   let sent = wanted
-  let isResting = false
+  let isCoolingDown = false
   const publish = (): void => {
-    if (isResting || list() === undefined || Buffer.compare(wanted, sent) === 0) return
+    if (isCoolingDown || list() === undefined || Buffer.compare(wanted, sent) === 0) return
     sent = wanted
     void list()?.updateMeta(sent, META_EVERY_MS)
-    isResting = true
+    isCoolingDown = true
     clock.after(META_EVERY_MS, () => {
-      isResting = false
+      isCoolingDown = false
       publish()
     })
   }
@@ -298,29 +311,33 @@ function publishMeta(list: () => Memberlist | undefined, clock: Clock): MetaPubl
 }
 
 /**
- * The address that replaced a lost one: of its family, on its link, and no single address like those of load balancers. If this host never
- * had the lost one, its network decides instead of its link.
+ * Finds the address that has replaced a lost one. It must be of the same family and on the same interface, and be neither link-local nor
+ * a /32 or /128, as load balancers add. If this host never had the lost address, an address whose subnet contains it is chosen instead.
  */
-export function successor(gone: HostAddress | undefined, here: readonly HostAddress[]): HostAddress | undefined {
+export function successor(gone: HostAddress | undefined, hostAddresses: readonly HostAddress[]): HostAddress | undefined {
   if (gone === undefined) return undefined
   const family = familyOf(gone.ip)
   const single = family === 'ipv6' ? 128 : 32
   const isNear = ({ link, ip, prefixLength }: HostAddress) =>
     gone.link === '' ? cidrContains(cidrOf(family, ipToInt(ip), prefixLength), gone.ip) : link === gone.link
-  return here.find(
-    (one) => familyOf(one.ip) === family && one.prefixLength < single && !one.ip.startsWith('fe80:') && isNear(one),
+  return hostAddresses.find(
+    (address) =>
+      familyOf(address.ip) === family && address.prefixLength < single && !address.ip.startsWith('fe80:') && isNear(address),
   )
 }
 
-/** Passes on a conflict only when it lasts: while a name moves, a few members still repeat its former address. */
-function patient(list: Memberlist, clock: Clock): Memberlist {
-  const claims = new Map<string, { readonly since: number; readonly last: number }>()
-  const lasts = (lanClaim: string): boolean => {
+/**
+ * Wraps a memberlist so that it reports a name conflict only if it lasts. After a node's address changes, some members briefly repeat the
+ * old one.
+ */
+function withLastingConflicts(list: Memberlist, clock: Clock): Memberlist {
+  const conflicts = new Map<string, { readonly since: number; readonly last: number }>()
+  const lasts = (conflictKey: string): boolean => {
     const now = clock.now()
-    const before = claims.get(lanClaim)
+    const before = conflicts.get(conflictKey)
     const since = before === undefined || now - before.last > CONFLICT_FORGOTTEN_MS ? now : before.since
-    if (claims.size >= MAX_CONFLICTS) claims.clear() // names from outside are remembered
-    claims.set(lanClaim, { since, last: now })
+    if (conflicts.size >= MAX_CONFLICTS) conflicts.clear() // names from outside are remembered
+    conflicts.set(conflictKey, { since, last: now })
     return now - since >= CONFLICT_MS
   }
   return {

@@ -12,7 +12,7 @@ test.each([
   ['release 0.2 behind a filter', '00', false, []],
   ['release 0.4', '0301020000000011f1020304', true, [NIC_BYTES]],
   ['a later release with more fields', '0701020000000011f1020304ffffffffffffffffffff', true, [{ ...NIC_BYTES, lacksIpv6: true }]],
-  ['a count without its cards', '01ff020000000011f102', true, []],
+  ['a count without its NICs', '01ff020000000011f102', true, []],
 ])('reads the metadata of %s', (_, hex, sendsHeartbeats, nics) => {
   expect(decodeMeta(Buffer.from(hex, 'hex'))).toEqual({
     sendsHeartbeats,
@@ -28,7 +28,7 @@ test('writes the lowest bit as release 0.2 reads it', () => {
   expect(hex).toBe('0702020000000011f1020304020000000011f10203040002')
 })
 
-test('a hundred devices of pods neither hide the card of the LAN nor exceed the 512 bytes of gossip', () => {
+test('a hundred devices of pods neither hide the NIC of the LAN nor exceed the 512 bytes of gossip', () => {
   const nics = nicsOf([...Array.from({ length: 100 }, () => aLink({ addresses: [] })), withAddress('192.0.2.11')])
   expect(nics[0]).toEqual({ mac: NIC_BYTES.mac, subnet: subnetOf(withAddress('192.0.2.12')), lacksIpv6: true })
   expect(nics[0]?.subnet).not.toBe(subnetOf(withAddress('198.51.100.12')))

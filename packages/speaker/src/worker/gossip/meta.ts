@@ -1,9 +1,10 @@
 /**
- * A speaker's metadata in gossip. MetalLB's speakers and release 0.1 have none, and release 0.2 has the first byte. Readers skip bytes
- * that they do not know. Go members process all Services when it changes, so it leaves out what changes often, such as carriers.
+ * Encodes a speaker's gossip metadata: its features and its NICs. MetalLB's speakers and release 0.1 have none, and release 0.2 has only
+ * the first byte. Readers skip bytes that they do not know. MetalLB's speakers reprocess all Services whenever a member's metadata
+ * changes, so it leaves out what changes often, such as carriers.
  *
  *     0       1       2        8           12
- *     | flags | cards | MAC, 6 | subnet, 4 | MAC, 6 | subnet, 4 | … | a bit for each card without IPv6, 2 |
+ *     | flags | NICs  | MAC, 6 | subnet, 4 | MAC, 6 | subnet, 4 | … | a bit for each NIC without IPv6, 2 |
  */
 import { createHash } from 'node:crypto'
 import { cidrOf, familyOf, ipToInt, MAC_LENGTH, type Mac, macAt, macBytes, putU16, putU32, u16, u32 } from '@clarion/inet'
@@ -12,48 +13,51 @@ import { type Link, lacksIpv6 } from '@clarion/link/rules'
 const SENDS_HEARTBEATS = 1
 const KNOWS_PREFERENCES = 2
 const KNOWS_TERMINATING = 4
-const HEADER = 2
+const HEADER_BYTES = 2
 const NIC_BYTES = MAC_LENGTH + 4
-const BITS = 2
-const MAX_NICS = 8 * BITS
+const IPV6_MASK_BYTES = 2
+const MAX_NICS = 8 * IPV6_MASK_BYTES
 export const NO_SUBNET = 0
 
 export interface SpeakerMeta {
   readonly sendsHeartbeats: boolean
-  /** It follows preferredNodeSelectors while all members do. */
+  /** The speaker supports preferredNodeSelectors. It applies them only while all members support them. */
   readonly knowsPreferences: boolean
-  /** It prefers nodes with a ready pod while all members with heartbeats do. */
+  /**
+   * The speaker can prefer nodes with a ready pod to nodes with only terminating pods. It does so only while all members with heartbeats
+   * can.
+   */
   readonly knowsTerminating: boolean
   readonly nics: readonly Nic[]
 }
 
-/** A link on which the speaker may answer. */
+/** An interface on which the speaker may answer. */
 export interface Nic {
   readonly mac: Mac
-  /** A hash of the network of its first address. */
+  /** A hash of the subnet of the interface's first address that is not link-local, or NO_SUBNET. */
   readonly subnet: number
-  /** Releases before 0.5 do not say it. */
+  /** True if the interface has no IPv6. Releases before 0.5 do not send this bit, so it is false for them. */
   readonly lacksIpv6: boolean
 }
 
 export function encodeMeta({ sendsHeartbeats, nics }: Pick<SpeakerMeta, 'sendsHeartbeats' | 'nics'>): Uint8Array {
-  const b = new Uint8Array(HEADER + nics.length * NIC_BYTES + BITS)
-  b.set([KNOWS_PREFERENCES | KNOWS_TERMINATING | (sendsHeartbeats ? SENDS_HEARTBEATS : 0), nics.length])
+  const bytes = new Uint8Array(HEADER_BYTES + nics.length * NIC_BYTES + IPV6_MASK_BYTES)
+  bytes.set([KNOWS_PREFERENCES | KNOWS_TERMINATING | (sendsHeartbeats ? SENDS_HEARTBEATS : 0), nics.length])
   for (const [i, { mac, subnet }] of nics.entries()) {
-    b.set(macBytes(mac), HEADER + i * NIC_BYTES)
-    putU32(b, HEADER + i * NIC_BYTES + MAC_LENGTH, subnet)
+    bytes.set(macBytes(mac), HEADER_BYTES + i * NIC_BYTES)
+    putU32(bytes, HEADER_BYTES + i * NIC_BYTES + MAC_LENGTH, subnet)
   }
   const bits = nics.reduce((sum, nic, i) => sum | (Number(nic.lacksIpv6) << i), 0)
-  putU16(b, b.length - BITS, bits)
-  return b
+  putU16(bytes, bytes.length - IPV6_MASK_BYTES, bits)
+  return bytes
 }
 
-export function decodeMeta(b: Uint8Array): SpeakerMeta {
-  const [flags = 0, count = 0] = b
+export function decodeMeta(bytes: Uint8Array): SpeakerMeta {
+  const [flags = 0, count = 0] = bytes
   const nics: Nic[] = []
-  const bits = u16(b, HEADER + count * NIC_BYTES)
-  for (let at = HEADER; nics.length < count && at + NIC_BYTES <= b.length; at += NIC_BYTES)
-    nics.push({ mac: macAt(b, at), subnet: u32(b, at + MAC_LENGTH), lacksIpv6: ((bits >> nics.length) & 1) === 1 })
+  const bits = u16(bytes, HEADER_BYTES + count * NIC_BYTES)
+  for (let at = HEADER_BYTES; nics.length < count && at + NIC_BYTES <= bytes.length; at += NIC_BYTES)
+    nics.push({ mac: macAt(bytes, at), subnet: u32(bytes, at + MAC_LENGTH), lacksIpv6: ((bits >> nics.length) & 1) === 1 })
   return {
     sendsHeartbeats: (flags & SENDS_HEARTBEATS) !== 0,
     knowsPreferences: (flags & KNOWS_PREFERENCES) !== 0,
@@ -62,10 +66,10 @@ export function decodeMeta(b: Uint8Array): SpeakerMeta {
   }
 }
 
-/** Links with an address come first: the others may be devices of pods, which come and go. */
+/** Describes up to MAX_NICS interfaces. Those with an address come first, because the others may be devices of pods, which come and go. */
 export function nicsOf(links: readonly Link[]): readonly Nic[] {
   const nics = links.map((link) => ({ mac: link.mac, subnet: subnetOf(link), lacksIpv6: lacksIpv6(link) }))
-  return nics.sort((a, b) => Number(a.subnet === NO_SUBNET) - Number(b.subnet === NO_SUBNET)).slice(0, MAX_NICS)
+  return nics.sort((a, bytes) => Number(a.subnet === NO_SUBNET) - Number(bytes.subnet === NO_SUBNET)).slice(0, MAX_NICS)
 }
 
 export function subnetOf({ addresses }: Link): number {

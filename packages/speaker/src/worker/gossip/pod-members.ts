@@ -1,20 +1,27 @@
 /**
- * Without gossip every candidate counts as alive, as in MetalLB. Clarion's speakers ignore a node whose speaker is being replaced: its pod
- * is terminating or gone. They take over its addresses, and give them back when the new speaker announces one or its pod is ready.
+ * Tells from the speaker pods which nodes are alive, for clusters without gossip. MetalLB then counts every candidate as alive. Clarion
+ * leaves out a node whose speaker pod is terminating or gone: the others take over its addresses, and give them back when the new speaker
+ * announces one of them, or when its pod is ready.
  */
 export interface PodMembers {
-  /** Nodes with a speaker's pod that is not terminating, and whether it is ready. */
+  /** Takes the nodes that have a speaker pod which is not terminating, each with whether that pod is ready. */
   update(pods: ReadonlyMap<string, boolean>): void
   isAlive(node: string): boolean
-  /** Our own pod is terminating: others know it, and may take over before we get SIGTERM. */
+  /** Whether this speaker's own pod is terminating. The others see that too, and may take over before this speaker gets SIGTERM. */
   isReplaced(): boolean
-  /** One of the better candidates has announced an address: the only one of them that is starting works again. True if there was one. */
+  /**
+   * Called when another machine claims an address of ours, with the candidates that rank above this node. If none of them is alive and
+   * exactly one is starting, the claim must be from that node: it counts as alive from now on, and the result is true.
+   */
   heard(better: readonly string[]): boolean
 }
 
 export function createPodMembers(self: string): PodMembers {
   let known: ReadonlyMap<string, boolean> | undefined
-  /** Their pods are new, and not ready yet. A pod that was ready once does not count: its node may be dead or not. */
+  /**
+   * The nodes whose pod is new and has not been ready yet. A pod that turns unready later is not added, because its node may be alive or
+   * dead.
+   */
   const starting = new Set<string>()
   const isAlive = (node: string) => known === undefined || (known.has(node) && !starting.has(node))
   return {

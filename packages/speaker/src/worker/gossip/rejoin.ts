@@ -1,16 +1,16 @@
 /**
- * Joins the other speakers: all of them when this one starts or its cable is back, and every few seconds the listed ones that are no
- * members. MetalLB tries every minute, and both sides answer until then.
+ * Joins the other speakers' gossip. All peers are dialled when this speaker starts or its carrier returns, and peers that are not members
+ * are dialled every few seconds. MetalLB retries only every minute, and until then both sides of a healed partition answer.
  */
 import type { Clock } from '@clarion/program'
 import { isOtherKey, type Memberlist } from 'memberlist-ts'
 
 const EVERY_MS = 5_000
-/** Addresses tried at once; the others wait for the next time. */
+/** At most this many addresses are dialled in one round. The others wait for a later round. */
 const MAX_AT_ONCE = 32
-/** After the first answer of a member, the longest wait for one that counts this speaker as alive. */
+/** After the first answer of a peer, `now` waits at most this long for a peer that counts this speaker as alive. */
 const REFUTED_MS = 150
-/** An unreachable host is tried again after this: a kernel needs a moment for its routes and neighbours after a cut. */
+/** The delay before an unreachable host is dialled again. After a link returns, the kernel needs a moment for its routes and neighbours. */
 const RETRY_MS = 100
 
 interface RejoinOptions {
@@ -19,35 +19,36 @@ interface RejoinOptions {
   readonly random: () => number
   readonly memberlist: () => Memberlist | undefined
   readonly peers: () => readonly string[]
-  /** Addresses of speakers that answer with a gossip key which this one does not have. On change. */
+  /** Called when the list of speakers changes that use a gossip key which this speaker lacks. */
   readonly onOtherKey: (addresses: readonly string[]) => void
-  /** This speaker waits longer for the peers at these addresses. */
+  /** Called when `now` extends its wait for these peers, which have accepted the connection but not answered. */
   readonly onGrace: (addresses: readonly string[]) => void
 }
 
 export interface Rejoin {
   start(): void
   stop(): void
-  /** Looks for missing members at once: they may be reachable again. */
+  /** Dials the missing members now instead of at the next round, because they may be reachable again. */
   soon(): void
   /**
-   * Exchanges states with every peer. Resolves as soon as one of them counts this speaker as alive: from that moment on the former owners
-   * let go, and only this speaker can answer. A dead node is not waited for. Exchanges may take `limitMs`, and continue after `waitMs`
-   * without an answer, when this resolves. A peer that has accepted the connection by then may only be paused, and gets `graceMs` more.
-   * It returns the number of peers that have answered.
+   * Exchanges member lists with the peers, and resolves with the number that have answered. It resolves as soon as one peer counts this
+   * speaker as alive, because from then on the former owners let go, and only this speaker can answer.
+   *
+   * It does not wait for dead nodes: without an answer it resolves after `waitMs`, while the exchanges continue for up to `limitMs`. A
+   * peer that has accepted the connection by then may only be paused, and gets `graceMs` more.
    */
   now(limitMs: number, waitMs: number, graceMs?: number): Promise<number>
-  /** A speaker with another gossip key exists, and is not known as a member through others either. */
+  /** Whether some speaker uses another gossip key, and is not known as a member through other speakers either. */
   hasStrangers(): boolean
 }
 
-/** The end of an exchange with one address. refused: a host exists, and no speaker listens on it. */
+/** The result of an exchange with one address. `refused` means that the host exists, but no speaker listens on it. */
 type Outcome = 'joined' | 'refused' | 'other-key' | 'silent'
 
 export function createRejoin({ node, clock, random, memberlist, peers, onOtherKey, onGrace }: RejoinOptions): Rejoin {
   let cancel = () => {}
   let stopped = false
-  let isLooking = false
+  let isJoiningMissing = false
   const otherKey = new Set<string>()
   /** The kernels at these addresses have accepted a connection, and their speakers have not answered yet. */
   const connected = new Set<string>()
@@ -66,14 +67,14 @@ export function createRejoin({ node, clock, random, memberlist, peers, onOtherKe
     return outcome
   }
 
-  const setOtherKey = (address: string, has: boolean) => {
-    if (has === otherKey.has(address)) return
-    if (has) otherKey.add(address)
+  const setOtherKey = (address: string, hasOtherKey: boolean) => {
+    if (hasOtherKey === otherKey.has(address)) return
+    if (hasOtherKey) otherKey.add(address)
     else otherKey.delete(address)
     onOtherKey([...otherKey].sort())
   }
 
-  /** Runs it with a signal that is aborted after the time. */
+  /** Calls `run` with a signal that is aborted after `limitMs`. */
   const within = async <T>(limitMs: number, run: (limit: AbortSignal) => Promise<T>): Promise<T> => {
     const limit = new AbortController()
     const cancelLimit = clock.after(limitMs, () => limit.abort())
@@ -87,10 +88,10 @@ export function createRejoin({ node, clock, random, memberlist, peers, onOtherKe
         .map(({ address }) => address),
     )
 
-  /** Peers that are no members, or members only through others. */
+  /** Returns the peers that are not members, or that use another key and so are members only through other speakers. */
   const missing = (): readonly string[] => {
-    const there = memberAddresses()
-    return peers().filter((address) => !there.has(address) || otherKey.has(address))
+    const members = memberAddresses()
+    return peers().filter((address) => !members.has(address) || otherKey.has(address))
   }
 
   const self = () =>
@@ -108,10 +109,10 @@ export function createRejoin({ node, clock, random, memberlist, peers, onOtherKe
   const joinMissing = async () => {
     cancel()
     cancel = () => {}
-    isLooking = true
+    isJoiningMissing = true
     for (const address of otherKey) if (!peers().includes(address)) setOtherKey(address, false)
     await within(EVERY_MS / 2, (limit) => Promise.all(pick(missing()).map((address) => joinOne(address, limit))))
-    isLooking = false
+    isJoiningMissing = false
     schedule()
   }
 
@@ -126,42 +127,42 @@ export function createRejoin({ node, clock, random, memberlist, peers, onOtherKe
       cancel()
     },
     soon() {
-      if (!isLooking && !stopped) void joinMissing()
+      if (!isJoiningMissing && !stopped) void joinMissing()
     },
     hasStrangers() {
       if (otherKey.size === 0) return false // asked for each address that is taken
-      const there = memberAddresses()
-      return [...otherKey].some((address) => !there.has(address))
+      const members = memberAddresses()
+      return [...otherKey].some((address) => !members.has(address))
     },
     async now(limitMs, waitMs, graceMs) {
-      const known = Promise.withResolvers<void>()
+      const isKnownAlive = Promise.withResolvers<void>()
       const own = self()?.address // another node may have had it, and be listed there still
       const addresses = pick(peers().filter((address) => address !== own))
       let answered = 0
       /**
-       * A member that counts us as dead learns only from a second exchange that we are alive: the first one informs us, and raises our
-       * incarnation.
+       * Dials one peer until it answers. A peer that counts this speaker as dead needs two exchanges: the first tells us so, which raises
+       * our incarnation number, and the second tells the peer that we are alive.
        */
       const greet = async (address: string, limit: AbortSignal) => {
-        let said = incarnation()
+        let incarnationBefore = incarnation()
         let outcome = await joinOne(address, limit)
         while (outcome === 'silent' && !limit.aborted && !stopped) {
           await new Promise<void>((resolve) => clock.after(RETRY_MS, resolve))
-          said = incarnation()
+          incarnationBefore = incarnation()
           outcome = await joinOne(address, limit)
         }
         if (outcome !== 'joined') return
-        if (answered++ === 0) clock.after(REFUTED_MS, known.resolve)
-        if (incarnation() !== said) await joinOne(address, limit)
-        known.resolve()
+        if (answered++ === 0) clock.after(REFUTED_MS, isKnownAlive.resolve)
+        if (incarnation() !== incarnationBefore) await joinOne(address, limit)
+        isKnownAlive.resolve()
       }
       const all = within(limitMs, (limit) => Promise.all(addresses.map((address) => greet(address, limit))))
       let cancelWait = clock.after(waitMs, () => {
-        if (graceMs === undefined || connected.size === 0 || answered > 0) return known.resolve()
+        if (graceMs === undefined || connected.size === 0 || answered > 0) return isKnownAlive.resolve()
         onGrace([...connected])
-        cancelWait = clock.after(graceMs, known.resolve)
+        cancelWait = clock.after(graceMs, isKnownAlive.resolve)
       })
-      await Promise.race([known.promise, all])
+      await Promise.race([isKnownAlive.promise, all])
       cancelWait()
       return answered
     },

@@ -5,16 +5,16 @@ import type { Member } from 'memberlist-ts'
 import { decodeMeta, type Nic, type SpeakerMeta } from './meta.ts'
 import { createPodMembers, type PodMembers } from './pod-members.ts'
 
-/** A speaker answers for a second after its leave. */
+/** A speaker counts as leaving for this long after it has announced its leave, because it keeps answering for up to a second. */
 const LEAVING_MS = 1_500
-/** MACs and names come from outside. */
+/** Limits the maps of MACs and node names, because their keys come from the network. */
 const MAX_REMEMBERED = 10_000
 
 /** The speakers that should be members. */
 export interface ListedPeers {
   readonly addresses: readonly string[]
   readonly own?: Ip | undefined
-  /** The node at each address, where a pod names it. */
+  /** Maps each address to its node, if the address belongs to a pod. */
   readonly nodes?: ReadonlyMap<string, string> | undefined
 }
 
@@ -25,7 +25,7 @@ export class Speakers {
   readonly #self: string
   readonly #clock: Clock
   #members: ReadonlyMap<string, SpeakerMeta & Pick<Member, 'address'>> = new Map()
-  /** A MAC stays known when gossip loses its node: that node may still answer on the LAN. */
+  /** The node of each known MAC. Entries stay when gossip loses the node, because it may still answer on the LAN. */
   readonly #nodeByMac = new Map<Mac, string>()
   readonly #leftAt = new Map<string, number>()
   #nodesWithPod: readonly string[] = []
@@ -47,7 +47,10 @@ export class Speakers {
     if (node !== this.#self) remember(this.#nodeByMac, mac, node)
   }
 
-  /** A terminating pod is the only sign of a leave that gossip does not carry. */
+  /**
+   * Takes the nodes with a speaker pod. A node whose pod has begun to terminate counts as leaving, in case gossip does not carry its
+   * leave.
+   */
   setPods(pods: ReadonlyMap<string, boolean>): void {
     for (const node of this.#nodesWithPod) if (!pods.has(node)) this.noteLeave(node)
     this.#nodesWithPod = [...pods.keys()]
@@ -65,7 +68,7 @@ export class Speakers {
   isLeaving = (node: string): boolean =>
     !this.#members.has(node) && this.#clock.now() - (this.#leftAt.get(node) ?? Number.NEGATIVE_INFINITY) < LEAVING_MS
 
-  /** undefined: the node is no gossip member. */
+  /** Whether another node's speaker sends heartbeats, or undefined if that node is no gossip member. */
   sendsHeartbeats = (node: string): boolean | undefined => this.#members.get(node)?.sendsHeartbeats
 
   nicsOf = (node: string): readonly Nic[] => this.#members.get(node)?.nics ?? []
@@ -74,27 +77,33 @@ export class Speakers {
     return this.#members.values().every(({ sendsHeartbeats }) => sendsHeartbeats)
   }
 
-  /** Only gossip can show it. Speakers that order the candidates differently would each wait for the other. */
+  /**
+   * Whether all members support preferredNodeSelectors, which only gossip can show. Speakers that ordered the candidates differently would
+   * each wait for the other.
+   */
   get allKnowPreferences(): boolean {
     return this.hasGossip && this.#members.values().every(({ knowsPreferences }) => knowsPreferences)
   }
 
-  /** An earlier release would take an address back to its terminating pod. Speakers without heartbeats take none from a living holder. */
+  /**
+   * Whether all members with heartbeats prefer ready pods to terminating ones. An earlier release would take an address back to its
+   * terminating pod. Speakers without heartbeats do not matter, because they take no address from a living link owner.
+   */
   get allKnowTerminating(): boolean {
     return this.#members.values().every(({ sendsHeartbeats, knowsTerminating }) => knowsTerminating || !sendsHeartbeats)
   }
 
-  /** The number of speakers that run or have a pod, with this one. */
+  /** The number of speakers, including this one: the gossip members or the speaker pods, whichever are more. */
   get count(): number {
     return Math.max(this.#members.size + 1, this.#nodesWithPod.length)
   }
 
-  /** Gossip reaches no other speaker. */
+  /** Whether gossip is on, and has no other member. */
   get isAlone(): boolean {
     return this.hasGossip && this.#members.size === 0
   }
 
-  /** The nodes of all other speakers that may run, by their addresses. The address stands for a node whose name is not known. */
+  /** Maps the address of every other speaker that may be running to its node's name, or to the address itself if the name is unknown. */
   others(): ReadonlyMap<string, string> {
     const { addresses, nodes } = this.listed
     const others = new Map(addresses.map((address) => [address, nodes?.get(address) ?? address]))

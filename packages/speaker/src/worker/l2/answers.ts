@@ -1,6 +1,7 @@
 /**
- * Compares decide-answer.ts with the responder, and is the only caller of its `announce` and `withdraw`. An event only says which
- * addresses to compare. A pass goes over all of them as well, so a missed event costs seconds and is counted.
+ * Reconciles the ARP and NDP responder with the decisions of decide-answer.ts. No other file calls the responder's `announce` and
+ * `withdraw`. An event only says which addresses to reconcile. A periodic pass covers all addresses as well, so a missed event costs only
+ * seconds, and is counted as a correction.
  */
 import { familyOf, type Ip, type Mac } from '@clarion/inet'
 import type { Responder } from '@clarion/l2'
@@ -14,7 +15,7 @@ import type { Links } from './links.ts'
 import type { LinkAnswer, Owners } from './owners.ts'
 import { BETWEEN_PASSES_MS, BETWEEN_SLICES_MS, SLACK_MS } from './timing.ts'
 
-const SLICE = 100
+const ADDRESSES_PER_SLICE = 100
 
 export interface AnswersDeps {
   readonly node: string
@@ -28,7 +29,7 @@ export interface AnswersDeps {
 
 export class Answers {
   readonly #deps: AnswersDeps
-  /** The facts of each link that decisions depend on, as they were last compared. */
+  /** For each link index, a fingerprint of the state that decisions depend on, as of the last `applyLinks`. */
   #linkStates: ReadonlyMap<number, string> = new Map()
   #corrections = 0
   #cancelPass = (): void => {}
@@ -39,7 +40,7 @@ export class Answers {
     this.#passOver([].values())
   }
 
-  /** True: the responder had to change. */
+  /** Makes the responder answer for the address as decided, and reports the owner. Returns true if the responder had to change. */
   reconcile(address: Ip, cause?: Cause): boolean {
     const answers = this.#decide(address)
     const isChanged = this.#command(address, answers)
@@ -47,7 +48,10 @@ export class Answers {
     return isChanged
   }
 
-  /** Compares the addresses of links that have another name or socket, or have rejoined. The election passes on changes of carriers. */
+  /**
+   * Reconciles the addresses held on each link whose name, sockets or rejoining state have changed. The election handles changes of
+   * carriers.
+   */
   applyLinks(): void {
     const { links, lifecycle, responder, election } = this.#deps
     const stateOf = ({ index, name }: Link): string =>
@@ -81,7 +85,7 @@ export class Answers {
     this.#cancelPass()
   }
 
-  /** The answer on each link that the advertisements of the address select. */
+  /** Decides for each link that the address's advertisements select whether this node answers there. */
   #decide(address: Ip): readonly LinkAnswer[] {
     const { links, election, lifecycle, responder } = this.#deps
     const interfaces = election.table.get(address)?.interfaces ?? []
@@ -100,6 +104,7 @@ export class Answers {
     })
   }
 
+  /** Updates the responder if it differs from the decisions, and returns whether it did. */
   #command(address: Ip, answers: readonly LinkAnswer[]): boolean {
     const { responder } = this.#deps
     const wanted: string[] = []
@@ -120,13 +125,14 @@ export class Answers {
     return true
   }
 
+  /** Reconciles the next slice of the periodic pass, and schedules the following slice or the next pass. */
   #passOver(addresses: IteratorObject<Ip>): void {
     const { clock, election } = this.#deps
     this.applyLinks()
-    const slice = [...addresses.take(SLICE)]
+    const slice = [...addresses.take(ADDRESSES_PER_SLICE)]
     for (const address of slice) if (this.reconcile(address) && !election.lan.silences.isPending(address)) this.#corrections++
     this.#cancelPass =
-      slice.length === SLICE
+      slice.length === ADDRESSES_PER_SLICE
         ? clock.after(BETWEEN_SLICES_MS, () => this.#passOver(addresses))
         : clock.after(BETWEEN_PASSES_MS, () => this.#passOver(election.table.keys()), SLACK_MS)
   }

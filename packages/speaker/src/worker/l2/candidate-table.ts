@@ -1,4 +1,7 @@
-/** The worker's copy of the table, and its translation into the ids and link indexes that the rules of failover use. */
+/**
+ * The worker's copy of the table of candidate nodes for each address. It translates entries into the node ids and link indexes of the
+ * failover rules.
+ */
 import { listWanted, type TableDelta, type TableEntry } from '@clarion/core'
 import type { AddressCandidates, EntryChange, Failover, NodeId } from '@clarion/heartbeat'
 import type { Ip } from '@clarion/inet'
@@ -19,14 +22,17 @@ export class CandidateTable {
   followsPreferences = false
   #prefersReady = false
   readonly #deps: CandidateTableDeps
-  /** Most addresses share this set of links. */
+  /** The set of links for `interfaces: 'all'`. Most addresses have that, so they share this one object. */
   readonly #allLinks = { has: (index: number): boolean => this.#deps.links.permits('all', index) }
 
   constructor(deps: CandidateTableDeps) {
     this.#deps = deps
   }
 
-  /** Follows only the rules of ranking that the other speakers know too. After a change it returns the entries to apply again. */
+  /**
+   * Turns preferredNodeSelectors and the preference for ready pods on or off, depending on whether the other speakers support them. If
+   * that changes anything, returns the entries that must be applied again.
+   */
   rankLike({ allKnowPreferences, allKnowTerminating }: Speakers): readonly TableDelta[] | undefined {
     if (allKnowPreferences === this.followsPreferences && allKnowTerminating === this.#prefersReady) return undefined
     this.followsPreferences = allKnowPreferences
@@ -34,6 +40,7 @@ export class CandidateTable {
     return [...this.entries.values()].flatMap((entry) => (entry.preferred || entry.terminating ? { do: 'set', entry } : []))
   }
 
+  /** Stores a delta, and returns it in the form for the failover rules. A cordon that cannot move the address gets a cheaper form. */
   apply(delta: TableDelta): EntryChange {
     if (delta.do === 'delete') {
       this.entries.delete(delta.address)

@@ -1,9 +1,11 @@
-/** Translates the steps of the rules into the reasons that logs, events and `clarion owners` show. */
+/**
+ * Translates the failover rules' causes for taking or giving up an address into the reasons that logs, Events and `clarion owners` show.
+ */
 import type { HeartbeatEffect, StopCause, TakeCause } from '@clarion/heartbeat'
 import type { Because } from '../../protocol.ts'
 import type { NodeIds } from './node-ids.ts'
 
-/** Why an address has another holder. The fields are those of OwnerChange. */
+/** Why an address has changed its link owner. OwnerChange in protocol.ts explains the fields. */
 export interface Cause {
   readonly because: Because
   readonly member?: string | undefined
@@ -12,7 +14,7 @@ export interface Cause {
   readonly waitedFor?: string | undefined
 }
 
-/** The cause of all that other nodes decide. */
+/** The default cause, for changes that this node only hears of, because other nodes have decided them. */
 export const HEARD: Cause = { because: 'AnotherHolds' }
 
 const BECAUSE: Readonly<Record<Exclude<TakeCause | StopCause, 'FirstByGossip'>, Because>> = {
@@ -38,7 +40,10 @@ const BECAUSE: Readonly<Record<Exclude<TakeCause | StopCause, 'FirstByGossip'>, 
 
 type Step = Extract<HeartbeatEffect, { readonly do: 'take' | 'stop' }>
 
-/** `event` has led to the step, and `link` is the name of its link. */
+/**
+ * Returns the cause to report for a step. `link` names the step's interface. If gossip decided the step, the triggering `event` is the
+ * cause.
+ */
 export function causeOf(step: Step, event: Cause, link: string, { nameOf }: NodeIds): Cause {
   if (step.why === 'FirstByGossip') return { ...event, link }
   const because = BECAUSE[step.why]

@@ -2,7 +2,7 @@
  * The one decision of layer 2: whether this node answers for an address on a link, with which MAC, or why not. It depends on the
  * present state alone.
  *
- * Reports read the same decision. Each reason for the silence of a holder ends by itself:
+ * Reports read the same decision. Each reason for which a link owner stays silent ends by itself:
  * - `BeingChecked`: when the LAN has had its time to answer, mostly after 0.3 s.
  * - `Rejoining`: when gossip has met a member after the carrier came back, or after 2.5 s.
  * - `OtherSpeakerAnswers`, `AddressConflict`: unless the other machine answers the next request.
@@ -15,11 +15,12 @@ export interface AnswerFacts {
   readonly hasCarrier: boolean
   /** The election has given the address to this link. */
   readonly isHeld: boolean
-  /** The hold is a stand-in for the node with this MAC. */
+  /** Set if this node stands in for a node whose speaker is absent. It is that node's MAC, which the answers then carry. */
   readonly absentMac: Mac | undefined
   readonly hasSocket: boolean
-  /** The carrier has just come back, and the election may still rest on gossip's old members. */
+  /** The carrier has just come back, so the election may still be based on an outdated list of gossip members. */
   readonly isRejoining: boolean
+  /** The reasons for which the rules about the LAN forbid an answer, such as an address conflict. */
   readonly silences: readonly Silence[]
 }
 

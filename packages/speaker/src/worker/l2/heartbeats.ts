@@ -1,4 +1,7 @@
-/** The heartbeats of this node on its links, and whether other frames arrive there. */
+/**
+ * Owns the sockets for heartbeats and link probes. It sends what the failover rules ask for, and passes received frames to a
+ * FrameListener.
+ */
 
 import { createHash, type KeyObject } from 'node:crypto'
 import { HEARTBEAT_GROUP, type Heartbeat, type HeartbeatEffect, MAX_REQUESTED, type SwitchTest } from '@clarion/heartbeat'
@@ -13,9 +16,11 @@ import { BOTH_IDS_MS } from './timing.ts'
 
 const MAX_KEYS = 3
 const MAX_CLUSTERS = 3
-/** With so few addresses all move at once, in any order. */
-const FEW = 50
-const MAX_WAITING = 1_000
+/**
+ * Heartbeats name requested addresses, which successors take first, only if this node holds more than this many. Fewer all move at once.
+ */
+const MAX_UNORDERED_HOLDS = 50
+const MAX_PENDING_REQUESTED = 1_000
 
 export type SendingEffect = Extract<
   HeartbeatEffect,
@@ -33,40 +38,41 @@ export interface HeartbeatsOptions {
   readonly timing: HeartbeatOptions
   readonly clock: Clock
   readonly onDrop: (why: string, count: number) => void
-  /** A link has no socket for heartbeats, or none for requests to its gateway: the next `setLinks` tries again. */
+  /** Called when a link has no socket for heartbeats, or none for probes of its gateway. The next `setLinks` tries to open it again. */
   readonly onFault: (fault: 'HeartbeatsClosed' | 'LinkFault', link: string, why: string) => void
   readonly report: (message: FromWorker) => void
 }
 
-/** Links are given by index, and `at` is the kernel's time of arrival. */
+/** Receives what arrives on the links. `link` is the interface's index, and `at` is the kernel's timestamp of the arrival. */
 export interface FrameListener {
   onHeartbeat(link: number, heartbeat: Heartbeat, from: Mac, at: number): void
   onUnproven(link: number, heartbeat: Heartbeat, at: number): void
-  /** After the heartbeats that were read together. */
+  /** Called after each batch of heartbeats that were read together. */
   onRead(): void
-  /** Any frame came in on the link, or its gateway has answered. */
+  /** Called when any frame has arrived on the link, or, with `isGateway`, when the link's gateway has answered a probe. */
   onArrival(link: number, at: number, isGateway: boolean): void
-  /** The kernel of a node has answered a probe. */
+  /** Called when another node's kernel has answered an ARP or NDP probe. */
   onKernel(link: number, ip: Ip, source: Mac, at: number): void
   onSwitchTest(link: number, test: SwitchTest, mac: Mac): void
 }
 
-interface OnLink {
+interface LinkSocket {
   readonly link: Link
   readonly port: HeartbeatPort
-  /** Addresses that clients have requested here since a heartbeat named them. */
+  /** The addresses that clients have requested on this link since a heartbeat last named them. */
   readonly requested: Set<Ip>
 }
 
 export class Heartbeats {
   readonly timing: HeartbeatOptions
   readonly #options: HeartbeatsOptions
-  readonly #links = new Map<number, OnLink>()
+  readonly #links = new Map<number, LinkSocket>()
   #counters: LinkCounters | undefined
   #probe: LinkProbe | undefined
   #listener: FrameListener | undefined
   /** Ids of this cluster, the newest first. */
   #clusters: readonly string[] = []
+  /** Until this time, each heartbeat is sent with both the new and the previous cluster id. */
   #bothIdsUntil = 0
   #worstLateMs = 0
   #keys: readonly KeyObject[] = []
@@ -76,11 +82,11 @@ export class Heartbeats {
     this.timing = options.timing
   }
 
-  /** Starts sending and receiving heartbeats. `cluster`: a text that no other cluster has. */
+  /** Starts sending and receiving heartbeats. `cluster` is a unique ID that tells this cluster from others on the LAN. */
   start(cluster: string | undefined, key: Uint8Array | undefined, listener: FrameListener): void {
     this.#listener = listener
     this.#clusters = uniqueIds([...this.#clusters, idOf(cluster)])
-    this.#keys = latest([heartbeatKey(key), ...this.#keys])
+    this.#keys = newestKeys([heartbeatKey(key), ...this.#keys])
     const { deps, clock, onFault, report } = this.#options
     const counters = deps.openLinkCounters()
     this.#counters = counters
@@ -100,14 +106,14 @@ export class Heartbeats {
   }
 
   /**
-   * The newest key: others get it within minutes, and are heard with the former ones until then. The API server and the mounted file both
-   * bring it, perhaps before `start`.
+   * Adds the newest key. Former keys are still accepted, because other speakers may need minutes to get the new one. The same key may
+   * come twice, from the API server and from the mounted file, and may come before `start`.
    */
   addKey(key: Uint8Array): void {
-    this.#keys = latest([...this.#keys, heartbeatKey(key)])
+    this.#keys = newestKeys([...this.#keys, heartbeatKey(key)])
   }
 
-  /** The cluster has a new id, perhaps before `start`. Others are heard with the former ones too. */
+  /** Sets a new cluster id, possibly before `start`. Heartbeats with the former ids are still accepted. */
   addCluster(cluster: string | undefined): void {
     this.#clusters = uniqueIds([idOf(cluster), ...this.#clusters])
     this.#bothIdsUntil = this.#options.clock.now() + BOTH_IDS_MS
@@ -117,8 +123,8 @@ export class Heartbeats {
     if (this.#listener === undefined) return
     const wanted = new Map(links.map((link) => [link.index, link]))
     for (const [index, { link }] of this.#links) {
-      const now = wanted.get(index)
-      if (now === undefined || now.mac !== link.mac) this.#close(index)
+      const current = wanted.get(index)
+      if (current === undefined || current.mac !== link.mac) this.#close(index)
     }
     for (const link of links) if (!this.#links.has(link.index)) this.#open(link)
     this.#probe?.setLinks(links)
@@ -134,17 +140,17 @@ export class Heartbeats {
   }
 
   #send(effect: Extract<SendingEffect, { readonly do: 'send' }>): void {
-    const on = this.#links.get(effect.link)
-    if (on === undefined) return
-    const requested = requestedIn(effect.heartbeat, on)
+    const socket = this.#links.get(effect.link)
+    if (socket === undefined) return
+    const requested = takeRequested(effect.heartbeat, socket)
     const ids = this.#clusters.slice(0, this.#options.clock.now() < this.#bothIdsUntil ? 2 : 1)
-    for (const cluster of ids) on.port.send({ ...effect.heartbeat, cluster, requested }, effect.to)
+    for (const cluster of ids) socket.port.send({ ...effect.heartbeat, cluster, requested }, effect.to)
   }
 
-  /** A client has requested the address on the link, and got it. */
+  /** Records that this node has answered a client's request for the address on the link, for the next heartbeats. */
   answered(address: Ip, link: number): void {
     const requested = this.#links.get(link)?.requested
-    if (requested !== undefined && requested.size < MAX_WAITING) requested.add(address)
+    if (requested !== undefined && requested.size < MAX_PENDING_REQUESTED) requested.add(address)
   }
 
   /** The longest delay of the rules' timer since the last call. */
@@ -158,7 +164,7 @@ export class Heartbeats {
 
   kernelDrops = (): number => this.#links.values().reduce((sum, { port }) => sum + port.kernelDrops(), 0)
 
-  /** Passes on all waiting ones. `lateMs`: a timer woke this speaker so late. */
+  /** Reads all waiting heartbeats, and passes them to the listener. `lateMs` is how late the calling timer has fired, for `timerLateMs`. */
   drain(lateMs = 0): void {
     this.#worstLateMs = Math.max(this.#worstLateMs, lateMs)
     for (const { port } of this.#links.values()) port.drain()
@@ -194,24 +200,24 @@ export class Heartbeats {
   }
 
   #close(index: number): void {
-    const on = this.#links.get(index)
+    const socket = this.#links.get(index)
     this.#links.delete(index)
-    on?.port.close()
+    socket?.port.close()
   }
 }
 
-/** A slice of a string would compare slowly. */
+/** Hashes a cluster's ID to eight bytes in hex. It cuts the buffer and not the string, because V8 compares sliced strings slowly. */
 const idOf = (cluster = ''): string => createHash('sha256').update(cluster).digest().toString('hex', 0, 8)
 const uniqueIds = (ids: readonly string[]): readonly string[] => [...new Set(ids)].slice(0, MAX_CLUSTERS)
 
-/** Each key once. */
-function latest(keys: readonly KeyObject[]): readonly KeyObject[] {
+/** Removes duplicates, keeping the later of two equal keys, and returns the last MAX_KEYS keys. */
+function newestKeys(keys: readonly KeyObject[]): readonly KeyObject[] {
   return keys.filter((key, i) => !keys.slice(i + 1).some((later) => later.equals(key))).slice(-MAX_KEYS)
 }
 
-function requestedIn({ kind, holdCount }: Heartbeat, { requested }: OnLink): Heartbeat['requested'] {
+function takeRequested({ kind, holdCount }: Heartbeat, { requested }: LinkSocket): Heartbeat['requested'] {
   if (kind !== 'beat' || requested.size === 0) return undefined
   const next = [...requested.keys().take(MAX_REQUESTED)]
   for (const address of next) requested.delete(address)
-  return holdCount > FEW ? next : undefined
+  return holdCount > MAX_UNORDERED_HOLDS ? next : undefined
 }

@@ -1,4 +1,6 @@
-/** Performs the effects of the rules about the LAN. No other file sends a probe for an address, or has one announced again. */
+/**
+ * Performs the effects of the `Lan` rules of @clarion/heartbeat: probes for an address, repeated announcements, and reports of conflicts.
+ */
 import type { LanEffect, Probe, ProbeAnswers } from '@clarion/heartbeat'
 import type { Responder } from '@clarion/l2'
 import type { FromWorker } from '../../protocol.ts'
@@ -13,7 +15,11 @@ export interface LanEffectDeps {
   readonly report: (message: FromWorker) => void
 }
 
-/** Only probes in the form of a client's request reach switches that answer for others. The other form misleads no client. */
+/**
+ * Asks the LAN who answers for some addresses, and resolves with the MACs that do. A probe has one of two forms. Only an ordinary client's
+ * request (`whoHas`) gets answers from switches that answer on behalf of hosts. The other form (`findConflicts`) cannot mislead any
+ * client.
+ */
 export async function sendProbe({ purpose, scope, addresses, ofHosts }: Probe, deps: LanEffectDeps): Promise<ProbeAnswers> {
   const { node, links, responder, signatures } = deps
   const name = scope === 'all' ? undefined : links.nameOf(scope)

@@ -1,9 +1,10 @@
 /**
- * Joins the parts of layer 2. Facts flow one way, and the main thread only gets a report. Node n1 loses power, and this node is next:
+ * Wires the parts of layer 2 together. Data flows one way, and the main thread only gets a report. For example, node n1 loses power, and
+ * this node is the next candidate:
  *
  *     frames     heartbeats.ts    the last heartbeat of n1 is 350 ms old, and n3 reports that it hears none either
  *     verdict    election.ts      the kernel of n1 answers no probe, so the rules of @clarion/heartbeat count n1 as lost on eth0
- *     holder     election.ts      no better candidate is heard there, so this node holds 192.0.2.40
+ *     link owner election.ts      no better candidate is heard there, so this node holds 192.0.2.40
  *     silence    election.ts      no other machine is known to answer for it, so the rules about the LAN ask for none
  *     answer     answers.ts       decideAnswer says `Answers`, and the responder sends the gratuitous ARP
  *     report     owners.ts        the main thread logs `took over`
@@ -33,17 +34,17 @@ import { Unheard } from './unheard.ts'
 export interface Layer2Deps extends HeartbeatSockets {
   readonly clock: Clock
   readonly random: () => number
-  /** undefined: UDP and TCP. */
+  /** The transport for gossip. If it is undefined, memberlist uses ordinary UDP and TCP sockets. */
   readonly transport: TransportFactory | undefined
   readonly report: (message: FromWorker) => void
 }
 
 export class Layer2 implements Announcer<Layer2Message> {
   readonly tally = createTally()
-  /** Without gossip, every candidate counts as alive. */
+  /** Undefined if gossip is off. The speaker pods then tell which nodes are alive (pod-members.ts). */
   readonly gossip: Gossip | undefined
   readonly responder: Responder
-  /** Without heartbeats, MetalLB's rule decides everything. */
+  /** Undefined if heartbeats are off. MetalLB's gossip election then decides every address. */
   readonly #heartbeats: Heartbeats | undefined
   readonly #options: WorkerOptions
   readonly #deps: Layer2Deps
@@ -158,7 +159,10 @@ export class Layer2 implements Announcer<Layer2Message> {
     for (const delta of deltas) if (delta.do === 'delete') this.tally.forget(delta.address)
   }
 
-  /** Answers for each address until its successor is heard, and takes no new ones. */
+  /**
+   * Hands over and shuts down. The node takes no new address, and answers for each of its own until the successor is heard, or LEAVE_MS is
+   * up.
+   */
   async leave(): Promise<void> {
     this.gossip?.stop()
     this.responder.quiet()
@@ -196,7 +200,7 @@ export class Layer2 implements Announcer<Layer2Message> {
     if (this.#links.selectToRouter(local)) this.#applyLinks()
   }
 
-  /** Passes the present links to all parts. Links without sockets get them. */
+  /** Passes the present links to all parts of layer 2, which also opens any missing sockets. */
   #applyLinks(): void {
     if (this.#lifecycle.phase === 'closed') return
     const links = this.#links
@@ -208,7 +212,10 @@ export class Layer2 implements Announcer<Layer2Message> {
     this.#answers.applyLinks()
   }
 
-  /** Reports a link without a socket, and tries again until it has one, because the others believe that this node answers there. */
+  /**
+   * Reports that a link has no socket, and schedules another try. It must keep trying, because other nodes believe that this node answers
+   * there.
+   */
   #reopenSoon = (fault: string, link: string, why: string): void => {
     this.#deps.report({ type: 'fault', fault, fields: { link, why } })
     if (this.#isReopening) return
@@ -263,7 +270,7 @@ export class Layer2 implements Announcer<Layer2Message> {
         const cluster = { addresses: Math.max(this.#election.table.size, this.#finalTableSize), speakers: this.#speakers.count }
         return shareRouterEntries(cluster, rulesOn(link)?.requested.has(address) === true)
       },
-      // Announcements share the budget of the probes.
+      // Gratuitous announcements and probes share one rate limit for each switch port.
       port: {
         roomAt: (link, frame) => this.#election.rules.probes.roomAt(frame, indexOf(link)),
         count: (link, now) => this.#election.rules.probes.countAnnouncement(indexOf(link), now),
@@ -295,13 +302,16 @@ export class Layer2 implements Announcer<Layer2Message> {
     this.#owners.noteRequest(link)
   }
 
+  /** Learns which node a MAC belongs to, from the signature in its probe (signatures.ts). */
   #hearSignature = (address: Ip, from: Mac, signature: Mac): void => {
     if (this.#speakers.nodeOf(from) !== undefined) return
     const node = this.#signatures.findSigner(signature, from, this.#election.table.get(address)?.candidates ?? [])
     if (node !== undefined) this.#speakers.learnMac(from, node)
   }
 
-  /** Returns whether the request comes from a client, and not from a node of this cluster. */
+  /**
+   * Handles a request for an address for which this node stands in. Returns true if it comes from a client, and not from a cluster node.
+   */
   #hearStandInRequest = (address: Ip, name: string, from: Mac): boolean => {
     const link = this.#links.named(name)?.index
     if (link === undefined || this.#speakers.nodeOf(from) !== undefined || this.#links.isOurs(from)) return false
@@ -309,7 +319,7 @@ export class Layer2 implements Announcer<Layer2Message> {
     return true
   }
 
-  /** Another machine claims an address that this node answers for. */
+  /** Handles a frame in which another machine claims an address that this node answers for. */
   #hearLanClaim = (lanClaim: Foreign): void => {
     const { address, mac } = lanClaim
     const { pods, hasGossip } = this.#speakers

@@ -1,10 +1,11 @@
 /**
- * The life of this speaker in the gossip cluster, with one method for each transition.
+ * Tracks this speaker's phase in the gossip cluster, with one method for each transition.
  *
  *     waiting ── the table is complete ──▶ joining ── a member knows us, or a deadline ──▶ serving ── SIGTERM ──▶ leaving ──▶ closed
  *
- * Without any carrier it releases all addresses at once. When a carrier is back beside speakers without heartbeats, it joins first.
- * After SIGTERM it announces its leave and answers until it hears the successor of each address, for at most a second.
+ * A node without any carrier releases all addresses at once. When a carrier returns and some members send no heartbeats, the link stays
+ * silent until gossip has rejoined. After SIGTERM the speaker announces its leave, and answers until it hears the successor of each
+ * address, for at most a second.
  */
 import type { Clock } from '@clarion/program'
 import type { MemberEvent, Memberlist } from 'memberlist-ts'
@@ -24,12 +25,13 @@ import {
   SERVE_AFTER_MS,
 } from './timing.ts'
 
-/** Names of lost members come from outside. */
+/** Limits the set of lost members, because their names come from the network. */
 const MAX_LOST = 1_000
 
 type Phase = 'waiting' | 'joining' | 'serving' | 'leaving' | 'closed'
 
-interface Wait {
+/** A link whose carrier has returned. It does not answer while `isSilent`. `wasCut` means that no link of the node had a carrier before. */
+interface RejoinWait {
   isSilent: boolean
   readonly wasCut: boolean
 }
@@ -44,21 +46,27 @@ export interface LifecycleOptions {
   readonly gossip: Pick<Gossip, 'open' | 'contact'> | undefined
   readonly report: (message: FromWorker) => void
   readonly onMembers: (cause: Cause) => void
-  /** The link is not rejoining any more. */
+  /** Called when a link whose carrier has returned may answer again. */
   readonly onRejoined: (link: number) => void
-  /** Another speaker could not hear us, and may have announced our addresses. Nothing else would correct its clients. */
+  /**
+   * Called when another speaker had counted this one as dead, and may have announced our addresses. They must be announced again, because
+   * nothing else would correct the clients.
+   */
   readonly onMissed: () => void
 }
 
 export class Lifecycle {
   readonly rejoin: Rejoin
   phase: Phase = 'waiting'
-  /** All members send heartbeats, so no address depends on gossip. A node without a carrier keeps its last knowledge of that. */
+  /** True if all members send heartbeats, so that no address depends on gossip. The value is not updated while this node has no carrier. */
   isHeartbeatsOnly = false
   readonly #options: LifecycleOptions
   #memberlist: Memberlist | undefined
-  /** Links whose carrier came back, by index. Gossip's view is old then, and others may have taken this node's addresses. */
-  readonly #returned = new Map<number, Wait>()
+  /**
+   * The links whose carrier has returned, by index, until gossip has rejoined. Its view is old then, and others may have taken our
+   * addresses.
+   */
+  readonly #returned = new Map<number, RejoinWait>()
   /** Members that were lost without a leave. */
   readonly #lost = new Set<string>()
   #missedUntil = 0
@@ -84,11 +92,11 @@ export class Lifecycle {
     return this.#memberlist?.members().find(({ name }) => name === this.#options.node)?.address
   }
 
-  /** Whether the link waits for a meeting with the members. The wait ends after REJOIN_MS at the latest. */
+  /** Whether the link must stay silent until gossip has reached the members again. The wait ends after REJOIN_MS at the latest. */
   isRejoining = (link: number): boolean => this.#returned.get(link)?.isSilent === true
   isLost = (node: string): boolean => this.#lost.has(node)
 
-  /** `onBound`: gossip has its address. */
+  /** Opens gossip, dials the peers, and then starts serving. `onBound` is called as soon as gossip has bound its address. */
   async becomeJoining(secretKey: Uint8Array | undefined, onBound: () => void): Promise<void> {
     this.phase = 'joining'
     this.#memberlist = await this.#options.gossip?.open(secretKey)
@@ -122,7 +130,10 @@ export class Lifecycle {
     await this.#memberlist?.shutdown()
   }
 
-  /** The heartbeats of another node arrive again. The next regular dial may be ten seconds away, and gossip has given that node up. */
+  /**
+   * Called when another node's heartbeats are heard. If gossip has no other member, it schedules a dial of the peers, because gossip has
+   * given that node up, and the next regular dial may be ten seconds away.
+   */
   meetHeard(): void {
     const { speakers, clock } = this.#options
     if (this.#willMeet || !this.isServing || !speakers.isAlone) return
@@ -133,7 +144,7 @@ export class Lifecycle {
     })
   }
 
-  /** Meets the members again after carriers have come back. */
+  /** Dials the gossip members again after carriers have returned, and keeps those links silent meanwhile if gossip decides any address. */
   rejoinOn({ returned, wasCut, isPortBack }: LinkChange): void {
     if (!this.#isMember) return
     if (isPortBack) this.rejoin.soon()
@@ -150,7 +161,7 @@ export class Lifecycle {
     return this.phase === 'joining' || this.phase === 'serving'
   }
 
-  /** A link that comes back during a meeting waits for the next one. */
+  /** Dials the members until no returned link is waiting. A link that returns during one round waits for the next round. */
   async #meetMembers(): Promise<void> {
     while (this.#returned.size > 0) {
       const waiting = [...this.#returned]
@@ -164,20 +175,20 @@ export class Lifecycle {
     }
   }
 
-  #endSilence(link: number, wait: Wait): void {
+  #endSilence(link: number, wait: RejoinWait): void {
     if (this.#returned.get(link) !== wait || !wait.isSilent || !this.#isMember) return
     wait.isSilent = false
     this.#options.onRejoined(link)
   }
 
-  /** Gossip reaches no other node. */
+  /** Whether gossip reaches no other node: it has no other member, or no member answers (contact.ts). */
   get isAlone(): boolean {
     return this.#options.speakers.isAlone || this.#options.gossip?.contact() === 'OutOfTouch'
   }
 
   /**
-   * Gossip is not known to reach another node than this one. Each node gives its verdicts at another time, so suspected members do not count,
-   * and none counts while this node doubts its contact.
+   * Whether gossip is not known to reach any third node, besides this node and `other`. Nodes declare members dead at different times, so
+   * suspected members do not count as reached, and no member does while this node doubts its own contact (contact.ts).
    */
   isAloneWith(other: string): boolean {
     const isThird = (name: string): boolean => name !== other && name !== this.#options.node
@@ -215,7 +226,7 @@ export class Lifecycle {
     }
   }
 
-  /** False: it was noted a moment ago. */
+  /** Schedules `onMissed`. Returns false, and does nothing, if it is already scheduled. */
   #noteMissed(): boolean {
     const { clock, onMissed } = this.#options
     if (clock.now() < this.#missedUntil) return false

@@ -11,7 +11,7 @@ test.each<[string, Link, readonly Link[], number]>([
   ['a bond', BOND, [], 300],
   ['a VLAN on a bond', VLAN, [BOND], 300],
   ['a bridge on a VLAN on a bond', BRIDGE, [BOND, { ...VLAN, master: BRIDGE.index }], 300],
-  ['a card beside a bond', aLink(), [BOND], 0],
+  ['a NIC beside a bond', aLink(), [BOND], 0],
   ['a veth whose peer has the index of a bond in another namespace', aLink({ kind: 'veth', parent: BOND.index }), [BOND], 0],
 ])('the election learns for how long frames may be missing on %s', (_, link, ignored, gapMs) => {
   const links = new Links()

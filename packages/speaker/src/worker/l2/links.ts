@@ -4,11 +4,11 @@ import type { FailoverLink } from '@clarion/heartbeat'
 import { familyOf, type Ip, type Mac } from '@clarion/inet'
 import { canAsk, findGatewayToAsk, findRoute, hasAddress, isInSubnet, type Link, lacksIpv6, rankLink } from '@clarion/link/rules'
 
-/** Names come from advertisements. With more of them, all links count as selected. */
+/** Limits the interface names remembered from advertisements. Beyond this number, all links count as selected. */
 const MAX_SELECTED = 1_000
-/** A bridge on a VLAN on a bond is three links deep. */
+/** How deep to search for a bond below a link. A bridge on a VLAN on a bond is three links deep. */
 const MAX_DEPTH = 4
-/** Addresses come and go. */
+/** The cache of `routeTo` is cleared at this size, because it would otherwise keep every address that was ever announced. */
 const MAX_ROUTES = 20_000
 
 export interface HostLinks {
@@ -18,39 +18,45 @@ export interface HostLinks {
   readonly ports: readonly Link[]
   /** All links that may not announce, ports included. */
   readonly ignored: readonly Link[]
-  /** The indexes of counting links that answer only where an advertisement names them. */
+  /** The indexes of those links in `counting` that answer only if an advertisement names them explicitly. */
   readonly onlyByName?: ReadonlySet<number>
 }
 
 export interface LinkChange {
-  /** Announcing links that have got their carrier, by index. */
+  /** The indexes of the announcing links whose carrier has just come up. */
   readonly returned: readonly number[]
-  /** No link had a carrier before. */
+  /** True if no announcing link had a carrier before this change. */
   readonly wasCut: boolean
-  /** A port of a bridge or bond has got its carrier. */
+  /** True if the carrier of a bridge's or bond's port has just come up. */
   readonly isPortBack: boolean
-  /** A link has another name, or may answer for other addresses than before. */
+  /** True if a link has been renamed, or may answer for other addresses than before. */
   readonly isReassigned: boolean
 }
 
 export class Links {
   host: HostLinks = { counting: [], ports: [], ignored: [] }
-  /** Gossip has an address at which the others reach this node. */
+  /** Whether gossip has an address at which the other speakers can reach this node. */
   isReachable = true
   announcing: readonly Link[] = []
   withHeartbeats: readonly Link[] = []
-  /** The link of the gossip address: the way to the pods of other nodes. */
+  /** The interface that has the gossip address. It is taken to be the one that leads to the other nodes and their pods. */
   nodeLink: Link | undefined
   #byIndex: ReadonlyMap<number, Link> = new Map()
   #unrestricted: ReadonlySet<number> = new Set()
   #ports: readonly Link[] = []
-  /** A link stays selected, or the last Service without endpoints would make this node look lost there. */
+  /**
+   * The interface names that advertisements have selected. None is ever removed: otherwise heartbeats would stop on a link when its last
+   * Service loses its endpoints, and this node would look lost there.
+   */
   readonly #named = new Set<string>()
   #selectsAll = false
   readonly #routes = new Map<Ip, number | undefined>()
   readonly #toRouters = new Set<string>()
 
-  /** Computes the roles from `host`. `isHeartbeatsOnly`: no speaker takes this node's addresses only because gossip has lost it. */
+  /**
+   * Recomputes the roles from `host`, and returns what has changed. If gossip is unreachable, all links count as without carrier, because
+   * other speakers take our addresses. They do not if all use heartbeats (`isHeartbeatsOnly`).
+   */
   update(gossipAddress: string | undefined, isHeartbeatsOnly: boolean): LinkChange {
     const { counting, ports, ignored, onlyByName } = this.host
     const links = this.isReachable || isHeartbeatsOnly ? counting : counting.map((link) => ({ ...link, carrier: false }))
@@ -75,7 +81,7 @@ export class Links {
     return change
   }
 
-  /** Notes the links that advertisements select. True: there are new ones. */
+  /** Records the interfaces that the advertisements in these deltas select. Returns true if the selection has grown. */
   select(deltas: readonly TableDelta[]): boolean {
     const [size, selectedAll] = [this.#named.size, this.#selectsAll]
     for (const delta of deltas) {
@@ -86,7 +92,10 @@ export class Links {
     return this.#named.size > size || this.#selectsAll !== selectedAll
   }
 
-  /** Notes the link of a BGP session. A node that hears the others there, and not on the way, knows that it is isolated. True: it is new. */
+  /**
+   * Selects the link with this local address of a BGP session for heartbeats, and returns true if it is new. A node that hears the others
+   * there, but not on its node link, knows that it is isolated from their pods.
+   */
   selectToRouter(local: Ip): boolean {
     const name = this.announcing.find(({ addresses }) => addresses.some(({ ip }) => ip === local))?.name
     if (name === undefined || this.#toRouters.has(name)) return false
@@ -101,7 +110,7 @@ export class Links {
 
   at = (index: number): Link | undefined => this.#byIndex.get(index)
   named = (name: string): Link | undefined => this.announcing.find((link) => link.name === name)
-  /** No link has the index 0. */
+  /** Returns the index of the announcing link with this name, or 0, which no link has. */
   indexOf = (name: string): number => this.named(name)?.index ?? 0
   nameOf = (index: number): string => (this.at(index) ?? (index === this.nodeLink?.index ? this.nodeLink : undefined))?.name ?? ''
 
@@ -109,7 +118,10 @@ export class Links {
   permits = (interfaces: TableEntry['interfaces'], index: number): boolean =>
     interfaces === 'all' ? this.#unrestricted.has(index) : interfaces.includes(this.at(index)?.name ?? '')
 
-  /** Returns the facts of the links with heartbeats. Their own address is one of IPv4 if possible, because a firewall rarely drops ARP. */
+  /**
+   * Describes the links with heartbeats for the failover rules. Each gives an IPv4 address if it has one, because firewalls rarely drop
+   * ARP.
+   */
   describeForElection(): readonly FailoverLink[] {
     return this.withHeartbeats.map((link) => ({
       index: link.index,
@@ -123,7 +135,7 @@ export class Links {
     }))
   }
 
-  /** A bond answers with the MACs of its ports. */
+  /** Whether the MAC belongs to this node. Ports count too, because a bond answers with the MACs of its ports. */
   isOurs = (mac: Mac): boolean => [...this.announcing, ...this.#ports].some((link) => link.mac === mac)
 
   isGateway = (address: Ip): boolean => this.announcing.some(({ gateways }) => gateways.includes(address))
@@ -137,7 +149,10 @@ export class Links {
     return link === undefined ? Number.MAX_SAFE_INTEGER : rankLink(link, address, this.routeTo(address))
   }
 
-  /** The link by which this node reaches a neighbour with the address. Each decision about an address asks, so the answers are kept. */
+  /**
+   * Returns the index of the link by which this node would reach the address, if it has several. Every decision asks, so results are
+   * cached.
+   */
   routeTo = (address: Ip): number | undefined => {
     if (this.announcing.length < 2) return undefined
     if (this.#routes.size > MAX_ROUTES) this.#routes.clear()
@@ -155,7 +170,7 @@ export class Links {
     return link !== undefined && isInSubnet(link, address)
   }
 
-  /** Returns the time for which a bond below the link may drop its frames. */
+  /** Returns how long a bond at or below this link may drop frames while it fails over, or 0 if there is no such bond. */
   #gapOf({ index, parent, kind, bondDelayMs }: Link, depth = MAX_DEPTH): number {
     if (bondDelayMs !== undefined || depth === 0) return bondDelayMs ?? 0
     const isBelow = (link: Link): boolean => link.master === index || (link.index === parent && kind !== 'veth')
@@ -163,7 +178,10 @@ export class Links {
     return below.reduce((max, link) => Math.max(max, this.#gapOf(link, depth - 1)), 0)
   }
 
-  /** The selected links, the way, and the links to routers. A node without the first two sends on all links, so that the others still know it. */
+  /**
+   * Returns the links that carry heartbeats: those that advertisements select, the node link, and the links to BGP routers. A node with
+   * neither of the first two sends on all announcing links, so that the others still know it.
+   */
   #findHeartbeatLinks(): readonly Link[] {
     const selected = this.announcing.filter(({ name }) => this.#selectsAll || this.#named.has(name))
     const links =
@@ -173,7 +191,7 @@ export class Links {
   }
 }
 
-/** Tunnels such as WireGuard, loopback and InfiniBand carry no heartbeats. */
+/** Whether the link is up and can carry heartbeats. Loopback, InfiniBand and tunnels such as WireGuard cannot. */
 const isEthernet = ({ up, broadcast, noArp, mac }: Link): boolean => up && broadcast && !noArp && mac !== '00:00:00:00:00:00'
 
 const returned = (now: readonly Link[], before: readonly Link[]): readonly number[] =>

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import type { NodeId } from '@clarion/heartbeat'
 
-/** So many names may come before the unused ones are forgotten again. */
+/** Unused names are forgotten each time that this many new names have been added. */
 const SPARE_NAMES = 128
 
 /** The nodes that the caller still refers to. */
@@ -11,8 +11,9 @@ export interface UsedNodes {
 }
 
 /**
- * Heartbeats name nodes by a hash of eight bytes, everything else by their names: converts both ways, for the nodes that were named here.
- * Replaced nodes are forgotten. An id depends only on its name, so it never passes to another node, and a node that returns has its former id.
+ * Converts between node names and the eight-byte hashes (ids) by which heartbeats name nodes. An id can be converted back only after
+ * `idOf` has seen its name. Nodes that are no longer used are forgotten. An id depends only on the name, so it never passes to another
+ * node, and a node that returns has its former id.
  */
 export class NodeIds {
   readonly #ids = new Map<string, NodeId>()
@@ -33,12 +34,12 @@ export class NodeIds {
     return id
   }
 
-  /** Looks ids up in a list of names, which is too long to convert at each change. */
+  /** Wraps a list of names so that it can be searched by id. The list is too long to convert to ids at each change. */
   among(names: readonly string[]): { includes(id: NodeId): boolean } {
     return { includes: (id) => names.includes(this.nameOf(id)) }
   }
 
-  /** The id itself stands for a name that is not known here. */
+  /** Returns the node's name, or the id itself if the name is not known. */
   nameOf = (id: NodeId): string => {
     const name = this.#names.get(id)
     if (name === undefined && !this.#ids.has(id)) this.#add(id, id)

@@ -1,4 +1,7 @@
-/** Measures the time from the last heartbeat of a lost holder to this node's first announcement, which may wait for the link's budget. */
+/**
+ * Measures each failover: from the lost link owner's last heartbeat to this node's first gratuitous announcement, which a rate limit may
+ * delay.
+ */
 import type { Ip } from '@clarion/inet'
 import type { Clock } from '@clarion/program'
 import type { FromWorker } from '../../protocol.ts'
@@ -16,7 +19,10 @@ export class Outages {
     this.#report = report
   }
 
-  /** This node has taken the address, or has stopped. A holder that only a witness heard has an endless silence. */
+  /**
+   * Starts measuring when this node takes an address from a silent node, and cancels on any other step on that link. `silentMs` is
+   * infinite, and nothing is measured, if the lost node was only ever heard by other nodes.
+   */
   noteCause(address: Ip, { link, silentMs = Number.POSITIVE_INFINITY }: Cause): void {
     if (Number.isFinite(silentMs)) this.#running.set(address, { link, since: this.#clock.now() - silentMs })
     else if (this.#running.get(address)?.link === link) this.#running.delete(address)

@@ -1,4 +1,9 @@
-/** Reports to the main thread which node answers for each address, and on which links this one does. It reads the decisions of answers.ts. */
+/**
+ * Tells the main thread which node owns each address, and on which interfaces this node answers for it.
+ *
+ * This file only reports. The election picks a link owner on each interface, and answers.ts decides whether this node answers there. Here
+ * those results are reduced to one owner for each address, and changes are sent in batches.
+ */
 import type { OwnFault, TableEntry } from '@clarion/core'
 import type { Ip } from '@clarion/inet'
 import { isInSubnet, type Link } from '@clarion/link/rules'
@@ -25,7 +30,7 @@ export interface OwnersDeps {
   readonly report: (message: FromWorker) => void
 }
 
-/** The last report about an address. Lists are joined, because there are thousands. */
+/** What was last reported for an address. Lists are kept as joined strings, because there can be thousands of addresses. */
 interface Reported extends Pick<OwnerChange, 'service' | 'owner' | 'silent' | 'standsInFor'> {
   readonly linkOwners: string
   readonly answering: string
@@ -34,11 +39,11 @@ interface Reported extends Pick<OwnerChange, 'service' | 'owner' | 'silent' | 's
 export class Owners {
   readonly #deps: OwnersDeps
   readonly #reported = new Map<Ip, Reported>()
-  /** The last report about the missing interfaces of an address. */
+  /** The last `interface-missing` report for each address, as a string to compare with. */
   readonly #missing = new Map<Ip, string>()
-  /** Why this node took an address or stopped, until that is reported. */
+  /** Why this node took or gave up an address, until `review` uses it. */
   readonly #causes = new Map<Ip, Cause>()
-  /** Clients have got answers on these links. */
+  /** The indexes of the links on which this node has answered a request, whether from a client or from another speaker's probe. */
   readonly #withClients = new Set<number>()
   #changes: OwnerChange[] = []
   #answering = new Map<Ip, readonly string[]>()
@@ -51,14 +56,17 @@ export class Owners {
     this.#causes.set(address, cause)
   }
 
-  /** The next pass over the addresses reports the link. */
+  /** Records that a request was answered on the link, so that later reviews treat it as a LAN. Also forgets links that are gone. */
   noteRequest(link: number): void {
     if (this.#withClients.has(link)) return
     for (const known of this.#withClients) if (this.#deps.links.at(known) === undefined) this.#withClients.delete(known)
     this.#withClients.add(link)
   }
 
-  /** `event` explains changes that are no step of this node. */
+  /**
+   * Works out the owner of an address from the decision on each link, and queues a report if anything has changed. `event` is the cause to
+   * report if `noteCause` has recorded none.
+   */
   review(address: Ip, all: readonly LinkAnswer[], event: Cause | undefined): void {
     const { node, election } = this.#deps
     const answers = this.#onLans(address, all)
@@ -67,7 +75,7 @@ export class Owners {
     const [entry, before] = [election.table.get(address), this.#reported.get(address)]
     const linkOwners = this.#linkOwnersOf(address, answers)
     const owner = this.#ownerAmong(address, [...linkOwners.values()], answers)
-    const silent = owner === node && !isAnswered ? faultOf(answers) : undefined
+    const silent = owner === node && !isAnswered ? whyOwnerIsSilent(answers) : undefined
     const answering = all.flatMap(({ link, answer }) => (isAnswered && answer.why === 'Answers' ? link.name : []))
     const service = entry?.service ?? before?.service ?? ''
     const [standsInFor] = answers.flatMap(
@@ -77,7 +85,7 @@ export class Owners {
     const cause = this.#causes.get(address) ?? event ?? { because: owner === node ? 'Vacant' : 'AnotherHolds' }
     this.#causes.delete(address)
     this.#reportMissing(address, entry, owner)
-    if (isSame(now, before)) return
+    if (isUnchanged(now, before)) return
     if (owner === undefined) this.#reported.delete(address)
     else this.#reported.set(address, now)
     const last = before?.owner ?? (cause.because === 'MemberLost' && owner === node ? cause.member : undefined)
@@ -91,7 +99,11 @@ export class Owners {
     if (changes.length > 0) this.#deps.report({ type: 'owners', changes })
   }
 
-  /** Every node answers on its own overlay device, or the one to its management controller. Such links count only if there are no others. */
+  /**
+   * Drops the links that do not seem to lead to a LAN, such as an overlay device or the link to the node's BMC. Each node is alone on
+   * those and wins the election there, so every node would call itself the owner. Keeps all links if none looks like a LAN, or if
+   * MetalLB's gossip election decides this address.
+   */
   #onLans(address: Ip, all: readonly LinkAnswer[]): readonly LinkAnswer[] {
     if (all.length < 2) return all
     const { election, links } = this.#deps
@@ -106,19 +118,22 @@ export class Owners {
 
   #linkOwnersOf(address: Ip, answers: readonly LinkAnswer[]): ReadonlyMap<string, string> {
     const linkOwners = new Map<string, string>()
-    for (const one of answers) {
-      const linkOwner = this.#linkOwnerOf(address, one)
-      if (linkOwner !== undefined) linkOwners.set(one.link.name, linkOwner)
+    for (const linkAnswer of answers) {
+      const linkOwner = this.#linkOwnerOf(address, linkAnswer)
+      if (linkOwner !== undefined) linkOwners.set(linkAnswer.link.name, linkOwner)
     }
     return linkOwners
   }
 
-  /** A holder that leaves the address to another speaker does not count: that speaker does. */
-  #linkOwnerOf(address: Ip, one: LinkAnswer): string | undefined {
+  /**
+   * Returns the node that answers for the address on one link. If the elected node leaves the address to another speaker, returns that
+   * one's node.
+   */
+  #linkOwnerOf(address: Ip, linkAnswer: LinkAnswer): string | undefined {
     const { election, speakers } = this.#deps
-    const { link, answer } = one
+    const { link, answer } = linkAnswer
     if (answer.why === 'OtherSpeakerAnswers') return answer.node === this.#deps.node ? undefined : answer.node
-    if (answer.why === 'LinksCut' || isUndecided(one)) return undefined
+    if (answer.why === 'LinksCut' || isUndecided(linkAnswer)) return undefined
     const leftTo =
       answer.why === 'NotOwner' ? election.lan.left.machineOf(address, link.index, this.#deps.clock.now()) : undefined
     const linkOwner = (leftTo && speakers.nodeOf(leftTo)) ?? election.linkOwnerOn(link.index, address)
@@ -126,8 +141,11 @@ export class Owners {
   }
 
   /**
-   * This node, if it is the holder on any link; else the owner by MetalLB's rule, or the holder on the first link. MetalLB's
-   * rule also names this node when it has no link for the address.
+   * Chooses the one owner to report, in this order:
+   * 1. This node, if it is the link owner on any link.
+   * 2. The winner of MetalLB's gossip election, if that decides the address and this node has a carrier. This node counts here only if it
+   * has no working link for the address, so that it is reported as an owner that cannot answer.
+   * 3. The link owner on the first link that has one.
    */
   #ownerAmong(address: Ip, linkOwners: readonly string[], answers: readonly LinkAnswer[]): string | undefined {
     const { node, election, links } = this.#deps
@@ -137,7 +155,10 @@ export class Owners {
     return byGossip === node && !lacksLink ? linkOwners[0] : (byGossip ?? linkOwners[0])
   }
 
-  /** The owner reports each change, or the first candidate if there is no owner. */
+  /**
+   * Reports the interfaces that an address's advertisements name but this node lacks, whenever that list changes. Only one node reports:
+   * the owner, or the first candidate if there is no owner.
+   */
   #reportMissing(address: Ip, entry: TableEntry | undefined, owner: string | undefined): void {
     const { node, links, report } = this.#deps
     const isOurs = (owner ?? entry?.candidates[0]) === node && links.announcing.length > 0
@@ -152,7 +173,7 @@ export class Owners {
     }
   }
 
-  /** The frames of this turn go out before the report. */
+  /** Queues a change for a later turn of the event loop, so that the ARP and NDP frames of this turn go out first. */
   #queueChange(change: OwnerChange): void {
     if (this.#changes.push(change) === 1) this.#deps.clock.after(0, this.flush)
   }
@@ -170,15 +191,15 @@ export class Owners {
   }
 }
 
-/** These reasons end within seconds, and only their outcome is reported. */
+/** Whether the link is silent for a reason that ends within seconds. Only the outcome of such a state is reported. */
 const isUndecided = ({ answer }: LinkAnswer): boolean => answer.why === 'BeingChecked' || answer.why === 'Rejoining'
 
-const OWN_FAULTS = ['AddressConflict', 'SocketClosed', 'LinksCut'] as const
+const FAULTS_BY_PRIORITY = ['AddressConflict', 'SocketClosed', 'LinksCut'] as const
 
-const faultOf = (answers: readonly LinkAnswer[]): OwnFault =>
-  OWN_FAULTS.find((fault) => answers.some(({ answer }) => answer.why === fault)) ?? 'InterfaceMissing'
+const whyOwnerIsSilent = (answers: readonly LinkAnswer[]): OwnFault =>
+  FAULTS_BY_PRIORITY.find((fault) => answers.some(({ answer }) => answer.why === fault)) ?? 'InterfaceMissing'
 
-function isSame(now: Reported, before: Reported | undefined): boolean {
+function isUnchanged(now: Reported, before: Reported | undefined): boolean {
   if (before === undefined) return now.owner === undefined
   return (
     now.owner === before.owner &&

@@ -6,11 +6,11 @@ import { createHmac } from 'node:crypto'
 import { type Mac, macAt } from '@clarion/inet'
 import { type Clock, createLimit } from '@clarion/program'
 
-/** Any host can fill the field, and each check costs an HMAC for each candidate. */
+/** Limits the checks of signatures, because any host can send one, and each check costs an HMAC for each candidate. */
 const CHECKS_PER_SECOND = 20
 
 export class Signatures {
-  /** The newest ones. */
+  /** The newest gossip key, and below it the newest cluster id. Former ones are not accepted. */
   secretKey: Uint8Array | undefined
   cluster: string | undefined
   readonly #clock: Clock
@@ -20,7 +20,7 @@ export class Signatures {
     this.#clock = clock
   }
 
-  /** The result has the form of a locally administered MAC. */
+  /** Returns the signature for a node's probes from this MAC. It has the form of a locally administered MAC. */
   sign(node: string, mac: Mac): Mac {
     const code = createHmac('sha256', this.secretKey ?? '')
       .update(`clarion request ${this.cluster ?? ''} ${node} ${mac}`)

@@ -42,7 +42,7 @@ describe('the counts', () => {
   })
 })
 
-test('make series that grow, end and begin anew', async () => {
+test('make series that grow, end and begin again', async () => {
   const tally = createTally()
   const metrics = speakerMetrics('0', 'a')
   const series = async () => {

@@ -1,29 +1,33 @@
-/** The counts of the fast worker, with limits: drops by reason, frames by address. A report has the counts since the last one. */
+/**
+ * Counts the fast worker's drops by reason, and its frames by address. Each report to the main thread has the counts since the last one.
+ */
 import type { Ip } from '@clarion/inet'
 import type { Counters } from '../../protocol.ts'
 
-/** Reasons come from our own code, so this limit is never reached; it protects against a reason that is made of input by mistake. */
-const MAX_WORDS = 200
+/**
+ * Limits the distinct reasons for drops. They come from our own code, so this only guards against one that is built from input by mistake.
+ */
+const MAX_REASONS = 200
 
 export interface Tally {
-  drop(word: string, count: number): void
+  drop(reason: string, count: number): void
   answered(address: Ip): void
-  /** A gratuitous frame was sent. */
+  /** Counts a gratuitous ARP or NDP frame that was sent for the address. */
   announced(address: Ip): void
-  /** The address does not belong to the cluster any more: its series end. */
+  /** Records that the address has left the table, so that the main thread removes its metric series. */
   forget(address: Ip): void
-  /** The total. */
+  /** Returns the drops since the start, by reason. `read` does not reset them. */
   drops(): ReadonlyMap<string, number>
-  /** The counts since the last reading. */
+  /** Returns the counts since the last call, and resets them. */
   read(gossipHealth: number): Counters
 }
 
 export function createTally(): Tally {
   const drops = new Map<string, number>()
-  let counted = NOTHING()
+  let counted = emptyCounts()
   return {
-    drop(word, count) {
-      const known = drops.size < MAX_WORDS || drops.has(word) ? word : 'other'
+    drop(reason, count) {
+      const known = drops.size < MAX_REASONS || drops.has(reason) ? reason : 'other'
       add(drops, known, count)
       add(counted.drops, known, count)
     },
@@ -37,13 +41,13 @@ export function createTally(): Tally {
     drops: () => drops,
     read(gossipHealth) {
       const counts = { ...counted, gossipHealth }
-      counted = NOTHING()
+      counted = emptyCounts()
       return counts
     },
   }
 }
 
-const NOTHING = () => ({
+const emptyCounts = () => ({
   drops: new Map<string, number>(),
   answered: new Map<Ip, number>(),
   gratuitous: new Map<Ip, number>(),

@@ -1,43 +1,57 @@
-/** All times of the worker's layer 2. The times of the rules stand in timing.ts of @clarion/heartbeat. */
+/** The timeouts and intervals of the worker's layer 2. Those of the failover rules are in timing.ts of @clarion/heartbeat. */
 
-/** The pass over the addresses and the counters may wait so long for the wake-up of the next heartbeat. */
+/** The periodic pass and the report of counters may run this much later, so that they can share the wake-up of the next heartbeat. */
 export const SLACK_MS = 100
 
 // Gossip
 
-/** A new speaker gives its peers this time to answer, and serves after the shorter one: an owner may be missing. */
+/** A new speaker gives its peers this long to answer its first gossip exchange. */
 export const JOIN_MS = 2_000
+/** A new speaker starts serving after this time even if no peer has answered, because an address may be without an owner. */
 export const SERVE_AFTER_MS = 150
-/** A paused peer gets this time more. With the check for rivals that follows, it keeps its addresses for the usual 2 s. */
+/**
+ * The extra wait for a peer that accepts the connection but seems paused. With the probe for rivals that follows, such a peer keeps its
+ * addresses for the usual 2 s.
+ */
 export const AWAIT_PAUSED_PEER_MS = 1_450
-/** Others serve when a link is back, so there is time: a kernel may need a second to find its neighbours again. */
+/**
+ * How long gossip may take to rejoin after a carrier returns. Other nodes serve meanwhile, and the kernel may need a second to find its
+ * neighbours.
+ */
 export const REJOIN_MS = 2_500
 /** A leaving speaker waits no longer than this for its successors: MetalLB gives its leave message the same time. */
 export const LEAVE_MS = 1_000
-/** Our addresses are announced again once in this time, however often members report that they counted us as dead. */
+/**
+ * When members have counted this speaker as dead, its addresses are announced again after this delay, once for all reports in that time.
+ */
 export const ANNOUNCE_AGAIN_MS = 500
-/** A speaker that gossip leaves alone dials the others this long after their heartbeats are back. After 5 s it would count as isolated. */
+/**
+ * A speaker without gossip members dials the others this long after it hears their heartbeats again. After 5 s it would count as isolated.
+ */
 export const MEET_HEARD_AFTER_MS = 3_500
 
 // Sockets
 
-/** A link without a socket is tried again after this time. */
+/** Opening a link's socket is retried after this time. */
 export const REOPEN_MS = 1_000
-/** Others may hear of a new id of the cluster later: their connection to the API server may be down. */
+/**
+ * After the cluster's id changes, heartbeats are sent with both ids for this long. Other speakers may have lost the API server, and learn
+ * of it late.
+ */
 export const BOTH_IDS_MS = 600_000
 
 // The pass over all addresses
 
-/** The pass compares a slice of addresses at a time, so that heartbeats go out in between. */
+/** The pause between two slices of the periodic pass (answers.ts), in which heartbeats can go out. */
 export const BETWEEN_SLICES_MS = 100
 export const BETWEEN_PASSES_MS = 1_000
 
 // Reports
 
 export const REPORT_COUNTERS_EVERY_MS = 1_000
-/** Outages are reported together, and after the owners. */
+/** Measured outages are collected for this long, so that they reach the main thread in one message, and after the changes of owners. */
 export const REPORT_OUTAGES_AFTER_MS = 20
-/** Links are reported later than owners, and together: each report of them makes the main thread write statuses. */
+/** Changes of the answering interfaces are collected for this long, because each such report makes the main thread write statuses. */
 export const REPORT_LINKS_AFTER_MS = 250
-/** A living member that is not heard is reported after this time. Gossip has declared a node without power dead by then. */
+/** A live gossip member whose heartbeats do not arrive is reported after this time. By then gossip has declared a powered-off node dead. */
 export const REPORT_UNHEARD_AFTER_MS = 15_000

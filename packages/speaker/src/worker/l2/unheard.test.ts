@@ -11,7 +11,7 @@ import { Unheard, type UnheardDeps } from './unheard.ts'
 const LAN = aLink({ addresses: [{ ip: ip('192.0.2.11'), prefixLength: 24 }] })
 const NAT = aLink({ index: 3, name: 'nat', addresses: [{ ip: ip('10.0.2.15'), prefixLength: 24 }], gateways: [ip('10.0.2.2')] })
 
-/** n2 has a card in the subnet of each link, and is heard on none. */
+/** n2 has a NIC in the subnet of each link, and is heard on none. */
 function listReported(links: readonly Link[], text: string, interfaces: TableEntry['interfaces']): readonly string[] {
   const address = ip(text)
   let now = 0

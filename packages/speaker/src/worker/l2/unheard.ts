@@ -1,6 +1,7 @@
 /**
- * Finds living members that have a card in the subnet of one of our links, and are not heard there. If the switch isolates the ports of
- * the nodes, each of them answers. No rule can prevent that, because a LAN that is split looks the same. So the operator must know.
+ * Finds live gossip members that have a NIC in the subnet of one of our links, but whose heartbeats do not arrive there. If the switch
+ * isolates the nodes' ports, every node answers for the same address. No rule can prevent that, because a split LAN looks the same, so
+ * the operator must be told.
  */
 import type { TableEntry } from '@clarion/core'
 import { isInSubnet, type Link } from '@clarion/link/rules'
@@ -12,7 +13,7 @@ import type { Election } from './election.ts'
 import type { Links } from './links.ts'
 import { REPORT_UNHEARD_AFTER_MS } from './timing.ts'
 
-/** So many addresses are enough to show which nodes compete on a link. */
+/** Only this many held addresses are examined, which is enough to show which nodes are candidates on a link. */
 const ADDRESSES_LOOKED_AT = 200
 
 export interface UnheardDeps {
@@ -30,7 +31,7 @@ export class Unheard {
     this.#deps = deps
   }
 
-  /** The members that all calls of the last seconds have found. */
+  /** Returns the members that have been unheard in every call for at least REPORT_UNHEARD_AFTER_MS. */
   read(): readonly UnheardMember[] {
     const now = this.#deps.clock.now()
     const found = this.#deps.links.withHeartbeats.flatMap((link) =>
@@ -57,8 +58,8 @@ export class Unheard {
 }
 
 /**
- * Overlay devices and Vagrant's NAT cards have the same subnet on all nodes too, but no client asks there. A router may ask on any link with
- * a gateway, unless another link has the subnet of the address.
+ * Whether clients may ask for the address on this link. This excludes overlay devices and Vagrant's NAT NICs, which also have the same
+ * subnet on all nodes. A router may ask on any link with a gateway, unless another link has the address's subnet.
  */
 function hasClients(link: Link, { address, interfaces }: TableEntry, all: readonly Link[]): boolean {
   if (interfaces !== 'all' || isInSubnet(link, address)) return true
