@@ -47,7 +47,16 @@ export function packMessage(message: Message, last: LastEntries): PackedMessage 
   })
   const nodes = new Uint32Array(lists.reduce((sum, { length }) => sum + length, 0))
   let at = 0
-  for (const list of lists) for (const name of list) nodes[at++] = numbers.get(name) ?? numbers.set(name, numbers.size).size - 1
+  for (const list of lists) {
+    for (const name of list) {
+      let number = numbers.get(name)
+      if (number === undefined) {
+        number = numbers.size
+        numbers.set(name, number)
+      }
+      nodes[at++] = number
+    }
+  }
   return { ...message, deltas, nodes, numbers: Object.fromEntries(numbers) }
 }
 

@@ -32,7 +32,8 @@ export async function findFormerConfig({ cluster, clock, log }: FormerConfigSour
   const read = async (repeats = 0): Promise<ConfigObjects | undefined> => {
     const answer = await cluster.keptConfig?.()
     if (answer === undefined || 'objects' in answer) return answer?.objects
-    if ((repeats > 0 || answer.isTransient) && clock.now() < repeatUntil) {
+    const mayRetry = repeats > 0 || answer.isTransient
+    if (mayRetry && clock.now() < repeatUntil) {
       log.info('reading the kept configuration again', { op: 'startup', error: answer.unread })
       await wait(FIRST_READ.everyMs)
       return read(repeats - 1)

@@ -128,7 +128,7 @@ export function watchGossipSecret({ folder, secret, clock, stop, onSecret }: Sec
 
 /**
  * Calls `report` when the gossip Secret goes missing, and when it is back. The controller creates the Secret on such a report, because it
- * may not be able to watch the Secret itself.
+ * has no permission to read the Secret itself.
  */
 export function reportMissingSecret(
   { folder, cluster }: Pick<KeySource, 'folder' | 'cluster'>,

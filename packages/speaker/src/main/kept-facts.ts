@@ -116,7 +116,8 @@ export async function readFacts(
   const text = await readFile(join(folder, FILE), 'utf8').catch((error: NodeJS.ErrnoException) => ({ code: error.code }))
   if (typeof text !== 'string') return text.code === 'ENOENT' ? undefined : { refused: 'FactsUnreadable' }
   const end = text.indexOf('\n')
-  const [header, rest] = [headerSchema.safeParse(fromJson(text.slice(0, end))), text.slice(end + 1, -1)]
+  const header = headerSchema.safeParse(fromJson(text.slice(0, end)))
+  const rest = text.slice(end + 1, -1)
   if (!header.success) return { refused: 'FactsDamaged' }
   if (header.data.version !== VERSION) return { refused: 'FactsOfOtherVersion' }
   if (header.data.sha256 !== sha256Of(rest)) return { refused: 'FactsDamaged' }

@@ -92,6 +92,7 @@ export function createMainThread(options: MainThreadOptions): MainThread {
 
   let cancelSave = () => {}
   let isSaveDueSoon = false
+  /** Schedules the next save of facts.json, unless one is due soon anyway. A save is postponed while any watch is out of date. */
   const scheduleSave = (ms: number): void => {
     if (options.keep === undefined || isSaveDueSoon) return
     isSaveDueSoon = ms === SAVE_AFTER_CHANGE_MS
@@ -127,8 +128,8 @@ export function createMainThread(options: MainThreadOptions): MainThread {
   const reconcile = (changes: readonly Change[] | undefined) => {
     metrics.updates.inc(changes?.length ?? 1)
     proxy.update(changes && changedServices(changes))
-    const isConfigNew =
-      keeper.look(changes) || changes === undefined || (hasChangeOf(changes, 'node') && config.hasOtherLabels(keeper.now.objects))
+    const hasNewObjects = keeper.look(changes) || changes === undefined
+    const isConfigNew = hasNewObjects || (hasChangeOf(changes, 'node') && config.hasOtherLabels(keeper.now.objects))
     const verdict = isConfigNew ? config.take(keeper.now.objects) : undefined
     for (const announcer of announcers) announcer.pass(changes, isConfigNew)
     reportWait()

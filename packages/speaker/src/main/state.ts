@@ -96,13 +96,15 @@ export function createState({
       const owners = decision.ips.flatMap((ip) => observed.owner(ip) ?? [])
       const alive = new Set(gossip ? [...(observed.members() ?? []), ...(observed.heardNodes() ?? [])] : decision.candidates)
       const rankOf = new Map(decision.candidates.map((name, i) => [name, i + 1]))
+      // undefined: the worker has not reported on the address. null: it has reported that no node owns it.
+      const reportedOwner = owners[0] && (owners[0].owner ?? null)
       return {
         ...head,
         refused: null,
         pool: decision.pool,
         advertisements: decision.advertisements.map(({ name }) => name),
         candidates: truncate(
-          explain(decision, alive, owners[0] && (owners[0].owner ?? null)),
+          explain(decision, alive, reportedOwner),
           MAX_NODES,
           (candidate): CandidateState => ({
             node: candidate.node,
@@ -110,19 +112,21 @@ export function createState({
             standing: candidate.standing,
           }),
         ),
-        addresses: owners.map((owned) => {
-          const isSilent = owned.owner === node && observed.interfaces(owned.address).length === 0
-          const machine = observed.conflict(owned.address)
-          const conflict = machine && { mac: machine.mac, interface: machine.link, ...(machine.node && { node: machine.node }) }
-          return {
-            ...ownerState(owned, observed.links().counting),
-            ...(isSilent && { answered: false }),
-            ...(conflict && { conflict }),
-          }
-        }),
+        addresses: owners.map((owned) => describeServiceAddress(owned, node, observed)),
         interfaces: [...new Set(decision.ips.flatMap((ip) => observed.interfaces(ip)))].sort(),
       }
     },
+  }
+}
+
+function describeServiceAddress(owned: Owned, node: string, observed: Observed): ServiceState['addresses'][number] {
+  const isSilent = owned.owner === node && observed.interfaces(owned.address).length === 0
+  const machine = observed.conflict(owned.address)
+  const conflict = machine && { mac: machine.mac, interface: machine.link, ...(machine.node && { node: machine.node }) }
+  return {
+    ...ownerState(owned, observed.links().counting),
+    ...(isSilent && { answered: false }),
+    ...(conflict && { conflict }),
   }
 }
 

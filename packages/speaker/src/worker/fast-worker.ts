@@ -39,13 +39,20 @@ export interface FastWorker {
   close(): void
 }
 
+/** Faults and log lines are limited for each text. All other reports have no key, and are never dropped. */
+function rateLimitKey(message: FromWorker | FromBgpWorker): string | undefined {
+  if (message.type === 'fault') return message.fault
+  if (message.type === 'log') return message.msg
+  return undefined
+}
+
 export function startFastWorker(options: WorkerOptions, deps: WorkerDeps): FastWorker {
   const { clock, random, signal } = deps
   const limit = createLimit(REPORTS_AT_ONCE, REPORTS_PER_SECOND)
   const report: WorkerDeps['report'] = (message) => {
     if (message.type === 'health') bgp.setLowered(message.health?.effect === 'RanksLast')
-    const kind = message.type === 'fault' ? message.fault : message.type === 'log' ? message.msg : undefined
-    if (kind === undefined || limit(kind, clock.now()) !== undefined) deps.report(message)
+    const limitKey = rateLimitKey(message)
+    if (limitKey === undefined || limit(limitKey, clock.now()) !== undefined) deps.report(message)
   }
   const onLocalAddress = (local: Ip): void => layer2.selectLinkToRouter(local)
   const bgp = new LazyBgp(deps.loadBgp, { node: options.node, clock, random, report, onLocalAddress })

@@ -125,19 +125,20 @@ export class BgpAnnouncer implements Announcer<Pick<KeptFacts, 'bgp'>, FromBgpWo
     const known = cluster.facts.nodes.get(node)
     const self = known === undefined ? this.#self : this.#networkRestart.show(known)
     if (config?.bgp !== undefined && self !== undefined) {
-      const affectsAll = changes === undefined || isConfigNew || self !== this.#self || this.#dependsOnOthers(self, changes)
+      const affectsAll =
+        changes === undefined || isConfigNew || self !== this.#self || this.#isAffectedByOtherNodes(self, changes)
       this.#self = self
       if (affectsAll || hasChangeOf(changes, 'passwords')) this.#resolvePeers(config.bgp, self)
       if (affectsAll) this.#decideAll(config, config.bgp, self)
       else this.#decide(changedServices(changes))
     }
-    this.#announce()
+    this.#syncWorker()
   }
 
   serve(secretKey: Uint8Array | undefined): void {
     if (this.#phase === 'starting') this.#phase = 'serving'
     this.#gossipKey = secretKey
-    this.#announce()
+    this.#syncWorker()
   }
 
   receive({ peers, undialled, drops }: FromBgpWorker): void {
@@ -166,10 +167,12 @@ export class BgpAnnouncer implements Announcer<Pick<KeptFacts, 'bgp'>, FromBgpWo
     if (this.#wasReady || written === undefined) return []
     const isAnyAwake = () => written.peers.some((peer) => asksToTakeOver(peer) || this.#dormancy.of(peer.name) !== 'PeerDormant')
     if (this.#host.isBgpRefused() && isAnyAwake()) return ['BGPConfigRefused']
+    if (this.#routes.byService.size === 0) return []
     const isOffered = (peer: string) => this.#routes.byService.values().some(({ peers }) => peers.includes(peer))
-    const hasRoutes = ({ name, endOfRibSent, routesSent, down }: PeerStatus) =>
+    // One peer must have got its routes, or be held for long by the session of another daemon, which waiting would not end.
+    const isSettled = ({ name, endOfRibSent, routesSent, down }: PeerStatus) =>
       (endOfRibSent && routesSent > 0) || (down?.isLasting && isOffered(name))
-    return this.#statuses.some(hasRoutes) || this.#routes.byService.size === 0 ? [] : ['NoBGPSession']
+    return this.#statuses.some(isSettled) ? [] : ['NoBGPSession']
   }
 
   get wait(): SpeakerWait | undefined {
@@ -193,7 +196,8 @@ export class BgpAnnouncer implements Announcer<Pick<KeptFacts, 'bgp'>, FromBgpWo
     if (!nodeStays || !this.#statuses.some(({ gracefulRestart }) => gracefulRestart)) return
     const isSeenEnding = [...cluster.facts.speakers.values()].some((pod) => pod.node === node && pod.state === 'terminating')
     const timeUp = new Promise<false>((resolve) => clock.after(READ_POD_MS, () => resolve(false)))
-    if (!isSeenEnding && !(await Promise.race([cluster.isOwnPodDeleted?.(), timeUp]))) return
+    const isPodReplaced = isSeenEnding || (await Promise.race([cluster.isOwnPodDeleted?.(), timeUp]))
+    if (!isPodReplaced) return
     this.#phase = 'restarting'
     send({ announcer: 'bgp', type: 'restarting' })
   }
@@ -210,7 +214,7 @@ export class BgpAnnouncer implements Announcer<Pick<KeptFacts, 'bgp'>, FromBgpWo
    * Whether changes of other nodes can affect our routes. They can only while this node is NetworkUnavailable, and leaves its routes to
    * them.
    */
-  #dependsOnOthers(self: NodeView, changes: readonly Change[]): boolean {
+  #isAffectedByOtherNodes(self: NodeView, changes: readonly Change[]): boolean {
     return self.networkUnavailable && hasChangeOf(changes, 'node')
   }
 
@@ -255,13 +259,14 @@ export class BgpAnnouncer implements Announcer<Pick<KeptFacts, 'bgp'>, FromBgpWo
    * Sends changed routes and peers to the worker, and updates the reports. Until the whole cluster has been read, only the peers and
    * routes of facts.json are sent, because End-of-RIB makes a router delete all routes of this node that it has not been sent again.
    */
-  #announce(): void {
+  #syncWorker(): void {
     const isRead = this.#phase === 'serving' && this.#options.cluster.facts.config.bgp !== undefined
     if (isRead && this.#config !== undefined) this.#keptPeers = []
     if (this.#keptPeers.length > 0) this.#sendToWorker([], this.#keptPeers)
     if (!isRead) return
     const peers = this.#peers.flatMap(({ dialled }) => dialled ?? [])
-    if (this.#config !== undefined && (this.#running.length > 0 || !peers.every(this.#waitsForProxy))) {
+    const hasPeerToServe = () => this.#running.length > 0 || !peers.every(this.#waitsForProxy)
+    if (this.#config !== undefined && hasPeerToServe()) {
       const { services, changes } = this.#routes.takeChanges()
       this.#sendToWorker(changes, peers)
       this.#serviceReports.update(services, this.#running.length > 0)
@@ -289,7 +294,8 @@ export class BgpAnnouncer implements Announcer<Pick<KeptFacts, 'bgp'>, FromBgpWo
     const peers = this.#peersWithFaults()
     logPeerChanges(this.#loggedPeers, peers, this.#options.log)
     this.#loggedPeers = peers
-    const unfit = this.#routes.byService.size > 0 ? undefined : this.#self && whyUnfit(this.#self, this.#options.ignoreExcludeLB)
+    const hasRoutes = this.#routes.byService.size > 0
+    const unfit = hasRoutes || this.#self === undefined ? undefined : whyUnfit(this.#self, this.#options.ignoreExcludeLB)
     this.#conditions.set(peers.map((peer) => describePeer(this.#sessionsOf(peer), unfit, this.#families)))
     this.#wasReady ||= this.missing().length === 0 && this.#config !== undefined
   }
@@ -308,10 +314,11 @@ export class BgpAnnouncer implements Announcer<Pick<KeptFacts, 'bgp'>, FromBgpWo
 
   /** Returns the peer's sessions in a stable order, or one placeholder without a status if the worker has reported none. */
   #sessionsOf(peer: NodePeer): readonly [Session, ...Session[]] {
-    const [first = { ...peer, status: undefined, establishedAt: undefined }, ...others] = this.#statuses
+    const [first, ...others] = this.#statuses
       .filter(({ name }) => peer.dialled && name === peer.view.name)
       .sort((a, b) => sessionId(a).localeCompare(sessionId(b)))
       .map((status): Session => ({ ...peer, status, establishedAt: this.#establishedAt.get(sessionId(status)) }))
+    if (first === undefined) return [{ ...peer, status: undefined, establishedAt: undefined }]
     return [first, ...others]
   }
 

@@ -25,7 +25,8 @@ export function resolvePeer(view: BgpPeerView, { bfdProfiles, passwords, dormanc
   const { nodeSelectors, passwordSecret, passwordNotKept, bfdProfile, takeOver = false, ...session } = view
   const before = running.find(({ name }) => name === view.name)
   const dormant = takeOver ? undefined : dormancy.of(view.name)
-  if (dormant === 'PeerDormant' || (dormant !== undefined && before === undefined)) return { view, fault: dormant }
+  const staysUndialled = dormant === 'PeerDormant' || (dormant === 'DormantPeersUnknown' && before === undefined)
+  if (staysUndialled) return { view, fault: dormant }
   const dialled = { ...session, takeOver, bfd: bfdProfiles.find(({ name }) => name === bfdProfile) }
   const read = findPassword(view, passwords)
   if ('password' in read) return { view, dialled: { ...dialled, password: read.password } }

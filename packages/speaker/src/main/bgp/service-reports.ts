@@ -47,8 +47,10 @@ export function createServiceReports({ node, facts, routed, perform }: ServiceRe
   return {
     update(services, isDialling) {
       const wasWriting = isWriting
-      isWriting = isDialling && facts.nodes.size * facts.services.size <= (wasWriting ? DELETE_ABOVE_PAIRS : WRITE_UP_TO_PAIRS)
-      for (const service of isWriting === wasWriting ? services : [...written.keys(), ...routed.keys()]) void report(service)
+      const maxPairs = wasWriting ? DELETE_ABOVE_PAIRS : WRITE_UP_TO_PAIRS
+      isWriting = isDialling && facts.nodes.size * facts.services.size <= maxPairs
+      const affected = isWriting === wasWriting ? services : [...written.keys(), ...routed.keys()]
+      for (const service of affected) void report(service)
     },
     async end() {
       isWriting = false

@@ -20,17 +20,22 @@ export function logSessionChange(before: PeerStatus | undefined, after: PeerStat
   const { name: peer, address: peerAddress, down, families, gracefulRestart, bfd } = after
   const info = (msg: string, fields: object) => log.info(msg, { peer, peerAddress, ...fields })
   const warn = (msg: string, fields: object) => log.warn(msg, { peer, peerAddress, ...fields })
+
   const wasUp = before !== undefined && before.down === undefined
-  if (down === undefined) {
-    if (!wasUp) info('BGP session established', { event: 'sessionUp', families, gracefulRestart })
-  } else if (wasUp) warn('BGP session down', { event: 'sessionDown', ...down })
-  else if (down.reason !== 'Connecting' && down.detail !== before?.down?.detail)
-    warn('failed to connect to peer', { op: 'connect', reason: down.reason, detail: down.detail })
+  const isUp = down === undefined
+  if (isUp && !wasUp) info('BGP session established', { event: 'sessionUp', families, gracefulRestart })
+  if (!isUp && wasUp) warn('BGP session down', { event: 'sessionDown', ...down })
+  const hasNewFailure = !isUp && !wasUp && down.reason !== 'Connecting' && down.detail !== before?.down?.detail
+  if (hasNewFailure) warn('failed to connect to peer', { op: 'connect', reason: down.reason, detail: down.detail })
 
-  for (const unusable of after.unusable)
-    if (!before?.unusable.some(({ family }) => family === unusable.family)) warn('address family not announced', unusable)
+  for (const unusable of after.unusable) {
+    const wasUnusable = before?.unusable.some(({ family }) => family === unusable.family)
+    if (!wasUnusable) warn('address family not announced', unusable)
+  }
 
-  if (bfd === undefined || (before?.bfd !== undefined && bfd.reason === before.bfd.reason)) return
+  if (bfd === undefined) return
+  const isBfdUnchanged = before?.bfd !== undefined && bfd.reason === before.bfd.reason
+  if (isBfdUnchanged) return
   if (bfd.state === 'Up') info('BFD session up', { multihop: bfd.multihop })
   else if (before?.bfd?.state === 'Up' || bfd.reason === 'BfdPortTaken') warn('BFD session down', { reason: bfd.reason })
 }

@@ -28,7 +28,8 @@ export function describePeer(
 ): SessionReport {
   const first = describeSession(sessions[0], unfit, needed)
   const gateways = sessions.flatMap(({ status }) => status?.gateway ?? [])
-  if (gateways.length < 2) return gateways.length === 0 ? first : { ...first, gateways }
+  if (gateways.length === 0) return first
+  if (gateways.length === 1) return { ...first, gateways }
   const all = sessions.map((session) => describeSession(session, unfit, needed))
   const up = all.filter(({ established }) => established)
   const worst = all.find(({ established }) => !established) ?? all.find(({ reason }) => reason !== 'Established') ?? first

@@ -25,7 +25,7 @@ export class HealthReport {
   readonly #options: HealthReportOptions
   #present: NodeHealth | undefined
   #reported: NodeHealth | undefined
-  #restsUntil = Number.NEGATIVE_INFINITY
+  #nextReportAt = Number.NEGATIVE_INFINITY
   #cancel: (() => void) | undefined
 
   constructor(options: HealthReportOptions) {
@@ -35,7 +35,7 @@ export class HealthReport {
   take(health: NodeHealth | undefined): void {
     const { clock } = this.#options
     this.#present = health
-    this.#cancel ??= clock.after(Math.max(GATHER_MS, this.#restsUntil - clock.now()), () => this.#report())
+    this.#cancel ??= clock.after(Math.max(GATHER_MS, this.#nextReportAt - clock.now()), () => this.#report())
   }
 
   stop(): void {
@@ -48,7 +48,7 @@ export class HealthReport {
     this.#cancel = undefined
     if (isDeepStrictEqual(before, health)) return
     this.#reported = health
-    this.#restsUntil = clock.now() + BETWEEN_REPORTS_MS
+    this.#nextReportAt = clock.now() + BETWEEN_REPORTS_MS
     metrics.nodeHealth(health)
     writeState(health)
     if (health !== undefined) this.#reportBeginning(health, before)

@@ -22,9 +22,9 @@ export class AnnouncedHere {
   /** Addresses that this node answers for. */
   readonly #held = new Set<Ip>()
   /** The addresses of each Service that has this node as a candidate. */
-  readonly #lets = new Map<ServiceKey, readonly Ip[]>()
+  readonly #eligibleIps = new Map<ServiceKey, readonly Ip[]>()
   /** The reverse index: for each address, the Services that use it and have this node as a candidate. */
-  readonly #sharers = new Map<Ip, readonly ServiceKey[]>()
+  readonly #eligibleServices = new Map<Ip, readonly ServiceKey[]>()
   /** For each announced Service, the addresses that this node answers for, as of the last `takeChanges`. */
   readonly #all = new Map<ServiceKey, readonly Ip[]>()
   readonly #dirty = new Set<ServiceKey>()
@@ -39,12 +39,12 @@ export class AnnouncedHere {
 
   /** Returns the Services that this node announces with this address. */
   sharing(ip: Ip): readonly ServiceKey[] {
-    return this.letting(ip).filter((key) => this.#all.get(key)?.includes(ip) === true)
+    return this.eligibleServicesAt(ip).filter((key) => this.#all.get(key)?.includes(ip) === true)
   }
 
   /** Returns the Services that use this address and have this node as a candidate, whether or not this node answers for it now. */
-  letting(ip: Ip): readonly ServiceKey[] {
-    return this.#sharers.get(ip) ?? NOBODY
+  eligibleServicesAt(ip: Ip): readonly ServiceKey[] {
+    return this.#eligibleServices.get(ip) ?? NOBODY
   }
 
   holds = (ip: Ip): boolean => this.#held.has(ip)
@@ -53,16 +53,17 @@ export class AnnouncedHere {
   hold(ip: Ip, isHeld: boolean): void {
     if (isHeld) this.#held.add(ip)
     else this.#held.delete(ip)
-    for (const key of this.letting(ip)) this.#dirty.add(key)
+    for (const key of this.eligibleServicesAt(ip)) this.#dirty.add(key)
   }
 
   note(decision: AnnouncementDecision): void {
     const { service } = decision
-    const eligibleIps = !('why' in decision) && decision.candidates.includes(this.#node) ? withoutDuplicates(decision.ips) : NONE
-    for (const ip of this.#lets.get(service) ?? NONE) this.#leave(ip, service)
-    for (const ip of eligibleIps) this.#sharers.set(ip, this.letting(ip).concat(service))
-    if (eligibleIps.length === 0) this.#lets.delete(service)
-    else this.#lets.set(service, eligibleIps)
+    const isCandidate = !('why' in decision) && decision.candidates.includes(this.#node)
+    const eligibleIps = isCandidate ? withoutDuplicates(decision.ips) : NONE
+    for (const ip of this.#eligibleIps.get(service) ?? NONE) this.#removeFromIndex(ip, service)
+    for (const ip of eligibleIps) this.#eligibleServices.set(ip, this.eligibleServicesAt(ip).concat(service))
+    if (eligibleIps.length === 0) this.#eligibleIps.delete(service)
+    else this.#eligibleIps.set(service, eligibleIps)
     this.#dirty.add(service)
   }
 
@@ -72,10 +73,11 @@ export class AnnouncedHere {
     this.#dirty.clear()
     return dirty.flatMap((service) => {
       const before = this.#all.get(service) ?? NONE
-      const now = this.#heldOf(this.#lets.get(service) ?? NONE)
+      const now = this.#heldOf(this.#eligibleIps.get(service) ?? NONE)
       if (now.length === 0) this.#all.delete(service)
       else this.#all.set(service, now)
-      return before.length === now.length && before.every((ip) => now.includes(ip)) ? [] : { service, before, now }
+      const isUnchanged = before.length === now.length && before.every((ip) => now.includes(ip))
+      return isUnchanged ? [] : { service, before, now }
     })
   }
 
@@ -83,10 +85,10 @@ export class AnnouncedHere {
     return ips.every((ip) => this.#held.has(ip)) ? ips : ips.filter((ip) => this.#held.has(ip))
   }
 
-  #leave(ip: Ip, service: ServiceKey): void {
-    const others = this.letting(ip).filter((key) => key !== service)
-    if (others.length === 0) this.#sharers.delete(ip)
-    else this.#sharers.set(ip, others)
+  #removeFromIndex(ip: Ip, service: ServiceKey): void {
+    const others = this.eligibleServicesAt(ip).filter((key) => key !== service)
+    if (others.length === 0) this.#eligibleServices.delete(ip)
+    else this.#eligibleServices.set(ip, others)
   }
 }
 

@@ -57,6 +57,7 @@ export function createDecider(options: DeciderOptions): Decider {
   /** A snapshot of the nodes from the last time that all Services were decided, or that a cordon changed. */
   let decidedNodes: ReadonlyMap<string, NodeView> = new Map()
 
+  /** Decides on one Service. Returns the new and the old decision, or undefined if they are the same. */
   const decide = (
     facts: ClusterFacts,
     key: ServiceKey,
@@ -87,19 +88,21 @@ export function createDecider(options: DeciderOptions): Decider {
 
   return {
     pass(facts, changes, isConfigNew) {
-      const l2Advertisements = [...usedConfigs.add(config() ?? NO_CONFIG)].flatMap((used) => used.l2Advertisements)
-      const changedNodes = changes?.flatMap((change) => (change.kind === 'node' ? change.name : [])) ?? []
+      usedConfigs.add(config() ?? NO_CONFIG)
+      const l2Advertisements = [...usedConfigs].flatMap((used) => used.l2Advertisements)
       const affectsElections = (name: string) =>
         !isSameForElections(uncordon(decidedNodes.get(name)), uncordon(facts.nodes.get(name)), l2Advertisements)
-      const hasOtherCordons = changedNodes.some(
-        (name) => decidedNodes.get(name)?.unschedulable !== facts.nodes.get(name)?.unschedulable,
-      )
+      const hasOtherCordon = (name: string) => decidedNodes.get(name)?.unschedulable !== facts.nodes.get(name)?.unschedulable
+
+      const changedNodes = changes?.flatMap((change) => (change.kind === 'node' ? change.name : [])) ?? []
+      const cordonsChanged = changedNodes.some(hasOtherCordon)
       const affectsAll = changes === undefined || isConfigNew || changedNodes.some(affectsElections)
-      if (affectsAll || hasOtherCordons) decidedNodes = new Map(facts.nodes)
+      if (affectsAll || cordonsChanged) decidedNodes = new Map(facts.nodes)
       if (affectsAll) usedConfigs.clear()
+
       const keys = affectsAll ? everyKey(facts, decisions) : changedServices(changes)
       const elected = [...keys].flatMap((key) => decide(facts, key) ?? [])
-      const decided = hasOtherCordons ? [...elected, ...applyCordons(facts)] : elected
+      const decided = cordonsChanged ? [...elected, ...applyCordons(facts)] : elected
       const self = facts.nodes.get(node) ?? bareNode(node)
       const deltas = table.change({ decided, decisions, self, affectsAll: affectsAll || changedNodes.includes(node) })
       return { deltas, decided }

@@ -64,16 +64,21 @@ export class FormerOwners {
       interfacesReachingClients === undefined
         ? !isAlone()
         : interfaces(address).some((name) => interfacesReachingClients.includes(name))
-    const [services, former] = [new Set<ServiceKey>(), new Set<string>()]
+    const services = new Set<ServiceKey>()
+    const formerOwners = new Set<string>()
     for (const [address, { nodes, at }] of this.#due) {
       const answered = [...servicesAt(address)]
-      if (answered.length > 0 && (clock.now() < at || !reachesClients(address))) continue
+      if (answered.length === 0) {
+        this.#due.delete(address) // This node no longer answers for the address, so the clean-up is dropped.
+        continue
+      }
+      if (clock.now() < at || !reachesClients(address)) continue
       this.#due.delete(address)
       for (const service of answered) services.add(service)
-      for (const node of answered.length > 0 ? nodes : []) former.add(node)
+      for (const node of nodes) formerOwners.add(node)
     }
     if (services.size === 0) return
-    const nodes = [...new Set([...former, ...absentNodes()])].filter((node) => !heardNodes.includes(node))
+    const nodes = [...new Set([...formerOwners, ...absentNodes()])].filter((node) => !heardNodes.includes(node))
     if (nodes.length > 0) void perform({ do: 'delete-former-l2-statuses', nodes, services: [...services] })
   }
 }

@@ -82,7 +82,7 @@ export function createL2Announcer(options: L2Options, host: AnnouncerHost, nodeR
     interfaces: observed.interfaces,
     isAlone: () => observed.members()?.length === 1 && facts.speakers.size > 2,
     absentNodes() {
-      if (withoutGossip) return [] // A silent node may be on another LAN.
+      if (withoutGossip) return [] // Without gossip, a node whose heartbeats are not heard may be alive on another LAN.
       const living = new Set([node, ...(observed.members() ?? []), ...(observed.heardNodes() ?? [])])
       return Array.from(facts.speakers.values(), (pod) => pod.node).filter((name) => !living.has(name))
     },
@@ -95,18 +95,19 @@ export function createL2Announcer(options: L2Options, host: AnnouncerHost, nodeR
   }, clock)
   /** Cancels the next check of the revision. It is polled, because watch bookmarks advance it even when no object changes. */
   let cancelRevision = () => {}
-  let hurriesUntil = Number.NEGATIVE_INFINITY
-  const hurryRevision = (): void => {
-    const isHurrying = clock.now() < hurriesUntil
-    hurriesUntil = clock.now() + REVISIONS_AFTER_CHANGE.forMs
-    if (isHurrying) return
+  let fastChecksUntil = Number.NEGATIVE_INFINITY
+  const checkRevisionSooner = (): void => {
+    const isCheckingFast = clock.now() < fastChecksUntil
+    fastChecksUntil = clock.now() + REVISIONS_AFTER_CHANGE.forMs
+    if (isCheckingFast) return
     cancelRevision()
-    cancelRevision = clock.after(REVISIONS_AFTER_CHANGE.everyMs, watchRevision)
+    cancelRevision = clock.after(REVISIONS_AFTER_CHANGE.everyMs, checkRevision)
   }
-  const watchRevision = () => {
+  const checkRevision = () => {
     if (cluster.revision === undefined) return
-    if (cluster.revision() !== revision) table.add([])
-    cancelRevision = clock.after(clock.now() < hurriesUntil ? REVISIONS_AFTER_CHANGE.everyMs : REVISION_MS, watchRevision)
+    if (cluster.revision() !== revision) table.add([]) // An empty change carries the new revision to the worker.
+    const delayMs = clock.now() < fastChecksUntil ? REVISIONS_AFTER_CHANGE.everyMs : REVISION_MS
+    cancelRevision = clock.after(delayMs, checkRevision)
   }
 
   metrics.losses(observed.losses)
@@ -114,12 +115,14 @@ export function createL2Announcer(options: L2Options, host: AnnouncerHost, nodeR
   if (ownAddresses !== undefined)
     metrics.membersExpected(() => peersOf(duePods(facts.speakers.values()), join, { node, ownAddresses }).count + 1)
 
+  /** The addresses from facts.json. Those that the cluster no longer has are deleted from the worker's table in `serve`. */
   let keptAddresses: readonly Ip[] = []
   let peers: readonly string[] = []
   /** The cluster's UID as it was last sent to the worker. */
   let clusterUid: string | undefined
 
   let sentProxy: object = { bootWait: undefined, waitsFor: new Set() }
+  /** Tells the worker what this node still waits for before it can forward, if that has changed. */
   const sendProxy = () => {
     const waitsFor = new Set([...host.proxy.waitsFor()].flatMap((key) => facts.services.get(key)?.ips ?? []))
     const proxyState = { bootWait: host.proxy.bootWait(), waitsFor }
@@ -137,6 +140,7 @@ export function createL2Announcer(options: L2Options, host: AnnouncerHost, nodeR
     facts.speakers.values().some(({ isMetalLB }) => isMetalLB) ||
     staleKinds(cluster).some(({ kind, why }) => kind === 'Pod' && why === 'Forbidden')
 
+  /** Sends the worker the gossip keys, the speaker pods and the peers, as far as the changes affect them. */
   const sendGossipFacts = (changes: readonly Change[] | undefined) => {
     if (hasChangeOf(changes, 'gossip-secret') && facts.gossipSecret !== undefined) keys.setSecret(facts.gossipSecret)
     if (hasChangeOf(changes, 'speakers') || hasChangeOf(changes, 'health')) keys.setMetalLB(mayHaveMetalLB())
@@ -183,7 +187,7 @@ export function createL2Announcer(options: L2Options, host: AnnouncerHost, nodeR
       const pass = decider.pass(facts, changes, isConfigNew)
       if (pass.deltas.length > 0) {
         table.add(pass.deltas)
-        if (state.serves) hurryRevision()
+        if (state.serves) checkRevisionSooner()
         host.keepSoon()
       }
       reporter.noteDecisions(pass.decided.map(({ now }) => now))
@@ -196,8 +200,8 @@ export function createL2Announcer(options: L2Options, host: AnnouncerHost, nodeR
       sendGossipFacts(undefined)
       const gone = keptAddresses.filter((address) => !decider.table().has(address))
       if (gone.length > 0) table.add(gone.map((address) => ({ do: 'delete', address })))
-      watchRevision()
-      // The mounted file may be older than the Secret that the API server has just brought.
+      checkRevision()
+      // The newest key is used instead of the argument, because the mounted file may be older than the Secret from the API server.
       table.whenSent(() => send({ type: 'serve', secretKey: secretKey && keys.newest, cluster: facts.clusterUid }))
     },
     kept: () => ({ entries: [...decider.table().values()], clusterUid: facts.clusterUid, peers, hasMetalLB: keys.hasMetalLB }),

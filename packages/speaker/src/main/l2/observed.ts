@@ -60,12 +60,15 @@ export function createObserved(wallNow: () => number): Observed {
   const losses = new Losses(wallNow)
   const answering = new Map<Ip, readonly string[]>()
 
-  const note = (change: OwnerChange) => {
+  const noteOwner = (change: OwnerChange) => {
     const { address, owner } = change
     const known = owners.get(address)
-    if (known !== undefined && known.owner === owner && known.standsInFor === change.standsInFor) {
+    const keepsOwner = known !== undefined && known.owner === owner && known.standsInFor === change.standsInFor
+    if (keepsOwner) {
+      // Only details have changed, so the time and the reason of the last move stay.
       const { since, because, member, before } = known
-      return void owners.set(address, { ...change, since, because, member, before })
+      owners.set(address, { ...change, since, because, member, before })
+      return
     }
     const [addTo, removeFrom] = owner === undefined ? [lost, owners] : [owners, lost]
     addTo.set(address, { ...change, since: wallNow() })
@@ -76,22 +79,42 @@ export function createObserved(wallNow: () => number): Observed {
 
   return {
     take(message) {
-      if (message.type === 'owners') for (const change of message.changes) note(change)
-      else if (message.type === 'links') links = message
-      else if (message.type === 'health') health = message.health
-      else if (message.type === 'counters')
-        ({ heardNodes, unheard = [], slowInterfaces = [], ignoredRequests = [] } = message.counters)
-      else if (message.type === 'verdict' && message.isFailure) losses.note(message.node, message.link)
-      else if (message.type === 'former-key') onFormerKey = message.addresses
-      else if (message.type === 'conflict') {
-        if (message.machine === undefined) conflicts.delete(message.address)
-        else conflicts.set(message.address, message.machine)
-      } else if (message.type === 'answering') {
-        for (const [address, names] of message.addresses) {
-          if (names.length > 0) answering.set(address, names)
-          else answering.delete(address)
-        }
-      } else if (message.type === 'joined' || message.type === 'member') members = message.members
+      switch (message.type) {
+        case 'owners':
+          for (const change of message.changes) noteOwner(change)
+          break
+        case 'links':
+          links = message
+          break
+        case 'health':
+          health = message.health
+          break
+        case 'counters':
+          heardNodes = message.counters.heardNodes
+          unheard = message.counters.unheard ?? []
+          slowInterfaces = message.counters.slowInterfaces ?? []
+          ignoredRequests = message.counters.ignoredRequests ?? []
+          break
+        case 'verdict':
+          if (message.isFailure) losses.note(message.node, message.link)
+          break
+        case 'former-key':
+          onFormerKey = message.addresses
+          break
+        case 'conflict':
+          if (message.machine === undefined) conflicts.delete(message.address)
+          else conflicts.set(message.address, message.machine)
+          break
+        case 'answering':
+          for (const [address, names] of message.addresses) {
+            if (names.length > 0) answering.set(address, names)
+            else answering.delete(address)
+          }
+          break
+        case 'joined':
+        case 'member':
+          members = message.members
+      }
     },
     members: () => members,
     onFormerKey: () => onFormerKey,

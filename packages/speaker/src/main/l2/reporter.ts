@@ -29,7 +29,8 @@ export class Reporter {
 
   constructor(options: ReporterOptions) {
     const { here, metrics } = options
-    const servicesAt = (address: Ip) => (here.holds(address) && !this.#standingIn.has(address) ? here.letting(address) : [])
+    const servicesAt = (address: Ip) =>
+      here.holds(address) && !this.#standingIn.has(address) ? here.eligibleServicesAt(address) : []
     this.#options = options
     this.#logWorker = createWorkerLog(options)
     this.#formerOwners = new FormerOwners({ ...options, servicesAt })
@@ -66,7 +67,8 @@ export class Reporter {
     const { node, log, metrics, decisions, here, statuses } = this.#options
     const { address, standsInFor } = change
     const answers = change.owner === node && change.silent === undefined
-    const endsStandIn = this.#standingIn.delete(address) && standsInFor === undefined
+    const wasStandingIn = this.#standingIn.delete(address)
+    const endsStandIn = wasStandingIn && standsInFor === undefined
     if (answers && standsInFor !== undefined) this.#standingIn.add(address)
     if (answers) this.#formerOwners.noteTakeover(change)
     if (isMove(node, change, endsStandIn)) metrics.moved(change.because, change.silentMs)
@@ -76,13 +78,13 @@ export class Reporter {
       here.hold(address, answers)
     } else if (endsStandIn) {
       logEndOfStandIn(log, change)
-      for (const service of here.letting(address)) statuses.review(service)
+      for (const service of here.eligibleServicesAt(address)) statuses.review(service)
     } else logOtherChange(log, node, change)
   }
 
   #reviewLinks(addresses: Iterable<Ip>): void {
     const { here, statuses } = this.#options
-    for (const address of addresses) for (const service of here.letting(address)) this.#awaitingLinks.add(service)
+    for (const address of addresses) for (const service of here.eligibleServicesAt(address)) this.#awaitingLinks.add(service)
     for (const service of this.#awaitingLinks) statuses.review(service)
     this.#awaitingLinks.clear()
   }
@@ -101,7 +103,7 @@ export class Reporter {
     const { node, log, here } = this.#options
     const message = `the interfaces specified by LB IP "${ip}" doesn't exist in assigned node "${node}" with protocol "layer2"`
     log.error('interface missing', { event: 'announceFailed', ip, interfaces, nowhere, error: message })
-    if (nowhere) this.#warn(here.letting(ip), 'announceFailed', message)
+    if (nowhere) this.#warn(here.eligibleServicesAt(ip), 'announceFailed', message)
   }
 
   /**

@@ -58,9 +58,14 @@ export function createStatuses(options: StatusesOptions): Statuses {
   const review = (service: ServiceKey): void => {
     const links = [...new Set((here.all.get(service) ?? []).flatMap(observed.interfaces))].sort()
     const why = unanswered.text(service) ?? describeConflicts(facts.services.get(service)?.ips ?? [], observed)
-    setReason(service, links.length > 0 ? undefined : why)
-    if (links.length > 0) writeStatus(service, links, why)
-    else if (written.delete(service)) void perform({ do: 'delete-l2-status', service, node }) // An empty list would mean every interface.
+    if (links.length > 0) {
+      setReason(service, undefined)
+      writeStatus(service, links, why)
+      return
+    }
+    setReason(service, why)
+    // The status is deleted and not emptied, because an empty list of interfaces would mean every interface.
+    if (written.delete(service)) void perform({ do: 'delete-l2-status', service, node })
   }
 
   unanswered.onChange(review)

@@ -59,6 +59,7 @@ export interface UnansweredServices {
 
 export function createUnanswered(options: UnansweredOptions): UnansweredServices {
   const { node, rank, clock, log, facts, decisions, configLoaded, observed, gossip } = options
+  /** The messages that this speaker reports now, and below them the messages that the last check found. */
   const reported = new Map<ServiceKey, string>()
   let foundLastTime: ReadonlyMap<ServiceKey, string> = new Map()
   let isDue = false
@@ -70,6 +71,7 @@ export function createUnanswered(options: UnansweredOptions): UnansweredServices
     clock.after(CHECK_AFTER_MS, checkAll)
   }
 
+  /** Returns why this node itself does not answer for the Service, or undefined if it answers or knows no reason. */
   const findOwnFault = (decision: AnnouncementDecision): Parameters<typeof unanswered>[2] => {
     if (!configLoaded()) return { node, why: 'ConfigNotLoaded' }
     if ('why' in decision || decision.ips.some((ip) => observed.interfaces(ip).length > 0)) return undefined
@@ -91,10 +93,11 @@ export function createUnanswered(options: UnansweredOptions): UnansweredServices
         : [node, ...Array.from(facts.speakers.values(), (speaker) => speaker.node)],
     )
   /** Returns the owner that the worker has reported, or else the first living candidate, which must then say why it does not answer. */
-  const ownerOf = (decision: AnnouncementDecision, alive: ReadonlySet<string>) =>
-    'why' in decision
-      ? undefined
-      : (decision.ips.flatMap((ip) => observed.owner(ip)?.owner ?? [])[0] ?? elect(decision.candidates, alive))
+  const ownerOf = (decision: AnnouncementDecision, alive: ReadonlySet<string>) => {
+    if ('why' in decision) return undefined
+    const [reportedOwner] = decision.ips.flatMap((ip) => observed.owner(ip)?.owner ?? [])
+    return reportedOwner ?? elect(decision.candidates, alive)
+  }
 
   /**
    * Explains an address that has no owner because it is configured on an interface of this node. Heartbeats name an address of each
@@ -103,7 +106,8 @@ export function createUnanswered(options: UnansweredOptions): UnansweredServices
   const whyLeftToKernel = (decision: AnnouncementDecision): Unanswered | undefined => {
     if ('why' in decision) return undefined
     const [message] = decision.ips.flatMap((ip) => {
-      const link = observed.owner(ip)?.owner ? undefined : observed.links().counting.find((candidate) => hasIp(candidate, ip))
+      if (observed.owner(ip)?.owner) return []
+      const link = observed.links().counting.find((candidate) => hasIp(candidate, ip))
       return link ? `node ${node} has ${ip} on its interface ${link.name}, so the other nodes do not answer for it` : []
     })
     return message === undefined ? undefined : { why: 'AddressConflict', message, remedy: REMOVE_FROM_LINK }
@@ -126,8 +130,8 @@ export function createUnanswered(options: UnansweredOptions): UnansweredServices
     return node === first || whyLeftToKernel(decision) !== undefined
   }
 
-  const checkAll = () => {
-    isDue = false
+  /** Reports each reason that the previous check found too, and schedules another check for new ones. Returns all that it finds. */
+  const reportLastingReasons = (): ReadonlyMap<ServiceKey, string> => {
     const found = new Map<ServiceKey, string>()
     for (const [service, decision] of decisions()) {
       const reason = isReporterOf(service, decision) ? why(decision) : undefined
@@ -144,14 +148,21 @@ export function createUnanswered(options: UnansweredOptions): UnansweredServices
       log.info('no node answers', { op: 'announce', service, reason: reason.why, error: reason.message, remedy: reason.remedy })
       changed(service)
     }
-    for (const service of reported.keys()) {
-      if (found.has(service)) continue
-      reported.delete(service)
-      changed(service)
-      const decision = decisions().get(service)
-      if (decision !== undefined && why(decision) === undefined)
-        log.info('a node answers again', { op: 'announce', service, owner: ownerOf(decision, livingSpeakers()) })
-    }
+    return found
+  }
+
+  const clearReason = (service: ServiceKey): void => {
+    reported.delete(service)
+    changed(service)
+    const decision = decisions().get(service)
+    const isAnswered = decision !== undefined && why(decision) === undefined
+    if (isAnswered) log.info('a node answers again', { op: 'announce', service, owner: ownerOf(decision, livingSpeakers()) })
+  }
+
+  const checkAll = () => {
+    isDue = false
+    const found = reportLastingReasons()
+    for (const service of reported.keys()) if (!found.has(service)) clearReason(service)
     foundLastTime = found
   }
 

@@ -102,23 +102,34 @@ export class History {
     for (const [address, seenAt] of this.#appeared) if (at - seenAt >= PLACED_WITHIN_MS) this.#appeared.delete(address)
     const moves = changes.flatMap((change) => this.#noteChange(change, at) ?? [])
     for (const move of moves) this.#moves.push(move)
-    this.#since = this.#moves.splice(0, this.#moves.length - MAX_MOVES).at(-1)?.at ?? this.#since
+    const dropped = this.#moves.splice(0, this.#moves.length - MAX_MOVES)
+    this.#since = dropped.at(-1)?.at ?? this.#since
     return moves
   }
 
+  /** Updates what is known about the address, and returns a move if its traffic now goes to another node. */
   #noteChange(change: OwnerChange, at: number): KeptMove | undefined {
     const { address, service, owner, standsInFor } = change
     const from = this.#stoodInFor.get(address) ?? this.#findFormerOwner(change)
     const to = standsInFor ?? owner
     if (standsInFor === undefined) this.#stoodInFor.delete(address)
     else this.#stoodInFor.set(address, standsInFor)
+
     const isUnknown = change.before === undefined && this.#vacated.get(address)?.service !== service
-    if (isUnknown && at - this.#startedAt >= LEARNS_ADDRESSES_WITHIN_MS) this.#appeared.set(address, at)
+    const hasJustStarted = at - this.#startedAt < LEARNS_ADDRESSES_WITHIN_MS
+    if (isUnknown && !hasJustStarted) this.#appeared.set(address, at)
     this.#vacated.delete(address)
-    if (change.because === 'BetterCandidate' && this.#appeared.has(address)) return undefined
+
+    const correctsFirstPlacement = change.because === 'BetterCandidate' && this.#appeared.has(address)
+    if (correctsFirstPlacement) return undefined
     if (from === undefined || from === to || change.because === 'SpeakerBack') return undefined
+
     this.#unmeasured.delete(address)
-    if (to === undefined) return void this.#vacated.set(address, { service, from, at })
+    if (to === undefined) {
+      this.#vacated.set(address, { service, from, at })
+      return undefined
+    }
+    // A node that did not take part sees only that another node has the address. If the former owner is lost, that is the reason.
     const because = change.because === 'AnotherHolds' && this.#lost.has(from) ? 'MemberLost' : change.because
     const move: KeptMove = { address, service, from, to, at, because, outageMs: null }
     if (change.silentMs !== undefined) this.#unmeasured.set(address, move)

@@ -106,7 +106,8 @@ export class OwnersPage {
 
   #takeChanges(client: Client): Partial<OwnersLine> {
     const { node, observed } = this.#options
-    const [speaker, before] = [this.#summarize(), client.summary]
+    const speaker = this.#summarize()
+    const before = client.summary
     client.summary = JSON.stringify(speaker)
     const dropped: Ip[] = []
     const addresses = takeSome(client.addresses).flatMap((address) => {
@@ -145,8 +146,9 @@ export class OwnersPage {
 function noteChanges(client: Client, message: FromWorker, moves: readonly KeptMove[]): void {
   const { wantsNode, addresses } = client
   if (message.type === 'answering') for (const address of message.addresses.keys()) addresses.add(address)
-  for (const { address, owner, before } of message.type === 'owners' ? message.changes : [])
-    if (wantsNode(owner) || wantsNode(before)) addresses.add(address)
+  if (message.type === 'owners') {
+    for (const { address, owner, before } of message.changes) if (wantsNode(owner) || wantsNode(before)) addresses.add(address)
+  }
   for (const move of moves) if (wantsNode(move.to) && client.moves.size < MAX_MOVES) client.moves.add(move)
 }
 

@@ -146,9 +146,9 @@ export class ProxyReadiness {
   #findLocalPort(key: ServiceKey): number | undefined {
     const { facts, node } = this.#options
     const port = facts.services.get(key)?.healthCheckNodePort
-    return port !== undefined && facts.endpoints.get(key)?.some(({ servingNodes }) => servingNodes.includes(node))
-      ? port
-      : undefined
+    if (port === undefined) return undefined
+    const hasLocalEndpoint = facts.endpoints.get(key)?.some(({ servingNodes }) => servingNodes.includes(node))
+    return hasLocalEndpoint ? port : undefined
   }
 
   #waitAfterBoot(checks: ProxyChecks): void {

@@ -165,15 +165,7 @@ export class BgpAnnouncer implements Announcer<ToBgpWorker> {
   #updatePeers(): void {
     if (this.#links === undefined || this.#phase !== 'serving') return
     const { sessions, undialled } = planSessions(this.#configs, this.#links)
-    const kept: Running[] = []
-    for (const [key, running] of this.#running) {
-      if (sessions.has(key)) continue
-      if (this.#keepWithoutGateway(running, undialled)) kept.push(running)
-      else {
-        running.peer.deconfigure()
-        this.#running.delete(key)
-      }
-    }
+    const kept = this.#endUnplannedSessions(sessions, undialled)
     this.#undialled = undialled.filter(({ name }) => !kept.some(({ config }) => config.name === name))
     this.#cancelEnd()
     if (kept.length > 0) this.#cancelEnd = this.#options.clock.after(WITHOUT_GATEWAY_MS / 10, () => this.#updatePeers())
@@ -183,6 +175,20 @@ export class BgpAnnouncer implements Announcer<ToBgpWorker> {
       this.#running.set(key, { config, peer: known ?? this.#startPeer(key, config, this.#links) })
     }
     this.#updateSoon()
+  }
+
+  /** Ends the sessions that are no longer planned. Returns those that stay for now, because only the default route is missing. */
+  #endUnplannedSessions(planned: ReadonlyMap<string, SessionConfig>, undialled: readonly Undialled[]): readonly Running[] {
+    const kept: Running[] = []
+    for (const [key, running] of this.#running) {
+      if (planned.has(key)) continue
+      if (this.#keepWithoutGateway(running, undialled)) kept.push(running)
+      else {
+        running.peer.deconfigure()
+        this.#running.delete(key)
+      }
+    }
+    return kept
   }
 
   /**
@@ -219,8 +225,9 @@ export class BgpAnnouncer implements Announcer<ToBgpWorker> {
   #bfdWaitMs(key: string, ends: Ends): number {
     const config = this.#running.get(key)?.config
     if (config?.bfd === undefined || this.#bfd.statusOf(ends).upEvents > 0) return 0
-    const longestMs = this.#bfd.hasHeardOldSession(ends) ? LONGEST_BFD_WAIT_MS : SILENT_BFD_WAIT_MS
-    return this.#startedAt + Math.min(longestMs, (1_000 * restartSeconds(config)) / 3) - this.#options.clock.now()
+    const bfdLimitMs = this.#bfd.hasHeardOldSession(ends) ? LONGEST_BFD_WAIT_MS : SILENT_BFD_WAIT_MS
+    const thirdOfRestartMs = (1_000 * restartSeconds(config)) / 3
+    return this.#startedAt + Math.min(bfdLimitMs, thirdOfRestartMs) - this.#options.clock.now()
   }
 
   #commonPorts() {

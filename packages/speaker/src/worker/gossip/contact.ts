@@ -53,7 +53,7 @@ export class Contact {
   noteFailedProbe(): void {
     if (this.#doubtsSince !== undefined) return
     this.#doubtsSince = this.#options.clock.now()
-    this.#dialAfter(0, 0) // The probed member is a suspect by then.
+    this.#dialAfter(0, 0) // The dial waits for the next turn, when memberlist has marked the probed member as a suspect.
   }
 
   endDoubt(): void {

@@ -124,7 +124,7 @@ describe('the address of this host changes', () => {
   test.each(['10.0.0.1', '10.0.0.51'])('gossip returns to the address of its flag; the pod has %s', async (pod) => {
     const { gossip, has, joined, other, pass } = stage()
     const b = await other('b', '10.0.0.2')
-    gossip.podAddress(ipOf(pod))
+    gossip.setPodAddress(ipOf(pod))
     await joined('10.0.0.2')
     for (const addresses of [['10.0.0.51', '10.0.0.1'], ['10.0.0.51'], ['10.0.0.51', '10.0.0.1']]) {
       has(...addresses.map((address) => on('eth0', address)))
@@ -151,7 +151,7 @@ describe('the address of this host changes', () => {
   test('a container that starts again, and knows only the former address, binds to the present one', async () => {
     const { gossip, has, joined, other, pass, reports } = stage()
     has(on('docker0', '172.17.0.1', 16), on('eth0', '10.0.0.200', 32), on('eth0', '10.0.0.51'))
-    gossip.podAddress(ipOf('10.0.0.1'))
+    gossip.setPodAddress(ipOf('10.0.0.1'))
     const b = await other('b', '10.0.0.2')
     const former = await other('a', '10.0.0.1')
     const met = former.join(['10.0.0.2'])
@@ -175,7 +175,7 @@ describe('the address of this host changes', () => {
 test('bound to a wildcard it is known by the address of its pod', async () => {
   const { gossip, has, joined, other } = stage('0.0.0.0')
   has(on('docker0', '172.17.0.1', 16), on('eth0', '10.0.0.1'))
-  gossip.podAddress(ipOf('10.0.0.1'))
+  gossip.setPodAddress(ipOf('10.0.0.1'))
   const b = await other('b', '10.0.0.2')
   await joined('10.0.0.2')
   expect(placeOf(b, 'a')).toBe('10.0.0.1')

@@ -58,7 +58,7 @@ export interface Gossip {
   /** Takes all interfaces of this host. It must be called whenever any of them changes. */
   links(all: Iterable<Pick<Link, 'name' | 'addresses'>>): void
   /** Sets the IP of this speaker's pod, according to the API server. */
-  podAddress(address: Ip | undefined): void
+  setPodAddress(address: Ip | undefined): void
   /** Adds the key of a replaced Secret as the newest key. It may be called before `open`. */
   addKey(secretKey: Uint8Array, aliases?: readonly Uint8Array[], revoked?: readonly Uint8Array[]): void
   setMeta(meta: Uint8Array): void
@@ -115,6 +115,7 @@ export function createGossip({ bindAddress, bindPort, config }: GossipOptions, d
   const dial = (address: string) => exchange(address, CONTACT_MS)
   const contact = new Contact({ clock, probeIntervalMs: config.probeInterval, others, dial })
 
+  /** Tells every member of this speaker's new address, by exchanging the member list with it. */
   const exchangeWithMembers = async () => {
     const remaining = others().map(({ address }) => address)
     const exchangeInTurn = async () => {
@@ -138,7 +139,8 @@ export function createGossip({ bindAddress, bindPort, config }: GossipOptions, d
    */
   const scheduleUnreachable = () => {
     const timeoutMs = (1 + config.suspicionMult) * config.probeInterval
-    if (cancelUnreachable !== undefined || !isReachable || timeoutMs === 0 || (list?.members().length ?? 0) < 2) return
+    const isAlone = (list?.members().length ?? 0) < 2
+    if (cancelUnreachable !== undefined || !isReachable || timeoutMs === 0 || isAlone) return
     report({ type: 'log', level: 'warn', msg: 'gossip address gone', fields: { address: advertised?.ip } })
     cancelUnreachable = clock.after(timeoutMs, () => setReachable(false))
   }
@@ -169,6 +171,7 @@ export function createGossip({ bindAddress, bindPort, config }: GossipOptions, d
     return find(bindAddress) ?? find(podIp) ?? find(advertised?.ip) ?? successor(advertised, hostAddresses ?? [])
   }
 
+  /** Moves gossip to the address that it should use now. If the host has none, schedules this node to become unreachable. */
   const reconcileAddress = async () => {
     if (list === undefined || hostAddresses === undefined || isMoving || isStopped) return
     const next = chooseAddress()
@@ -223,7 +226,7 @@ export function createGossip({ bindAddress, bindPort, config }: GossipOptions, d
       hostAddresses = Array.from(all).flatMap(({ name: link, addresses }) => addresses.map((address) => ({ ...address, link })))
       void reconcileAddress()
     },
-    podAddress(address) {
+    setPodAddress(address) {
       podIp = address
       void reconcileAddress()
     },
@@ -258,7 +261,8 @@ function rotateKeys(list: () => Memberlist | undefined, { clock, report }: Gossi
     if (addresses.length > 0) cancelReport = clock.after(FORMER_KEY_MS, reportFormerKeys)
   }
   const addWaiting = (): void => {
-    for (const [key, aliases, revoked = []] of list() === undefined ? [] : waiting.splice(0)) {
+    if (list() === undefined) return
+    for (const [key, aliases, revoked = []] of waiting.splice(0)) {
       list()?.addKey(key, aliases)
       for (const alias of revoked) list()?.removeKey(alias)
     }
@@ -317,13 +321,12 @@ function publishMeta(list: () => Memberlist | undefined, clock: Clock): MetaPubl
 export function successor(gone: HostAddress | undefined, hostAddresses: readonly HostAddress[]): HostAddress | undefined {
   if (gone === undefined) return undefined
   const family = familyOf(gone.ip)
-  const single = family === 'ipv6' ? 128 : 32
+  const hostPrefixLength = family === 'ipv6' ? 128 : 32
+  const isOrdinary = ({ ip, prefixLength }: HostAddress) =>
+    familyOf(ip) === family && prefixLength < hostPrefixLength && !ip.startsWith('fe80:')
   const isNear = ({ link, ip, prefixLength }: HostAddress) =>
     gone.link === '' ? cidrContains(cidrOf(family, ipToInt(ip), prefixLength), gone.ip) : link === gone.link
-  return hostAddresses.find(
-    (address) =>
-      familyOf(address.ip) === family && address.prefixLength < single && !address.ip.startsWith('fe80:') && isNear(address),
-  )
+  return hostAddresses.find((address) => isOrdinary(address) && isNear(address))
 }
 
 /**
@@ -336,7 +339,7 @@ function withLastingConflicts(list: Memberlist, clock: Clock): Memberlist {
     const now = clock.now()
     const before = conflicts.get(conflictKey)
     const since = before === undefined || now - before.last > CONFLICT_FORGOTTEN_MS ? now : before.since
-    if (conflicts.size >= MAX_CONFLICTS) conflicts.clear() // names from outside are remembered
+    if (conflicts.size >= MAX_CONFLICTS) conflicts.clear() // The keys come from the network, so the map needs a limit.
     conflicts.set(conflictKey, { since, last: now })
     return now - since >= CONFLICT_MS
   }

@@ -26,7 +26,8 @@ export function createPodMembers(self: string): PodMembers {
   const isAlive = (node: string) => known === undefined || (known.has(node) && !starting.has(node))
   return {
     update(pods) {
-      if (known === undefined && !pods.has(self)) return // the list is of other pods
+      // A first list without our own pod comes from a selector that matches other pods, and is ignored.
+      if (known === undefined && !pods.has(self)) return
       for (const [node, isReady] of pods) {
         if (isReady) starting.delete(node)
         else if (known?.has(node) === false && node !== self) starting.add(node)
@@ -37,8 +38,9 @@ export function createPodMembers(self: string): PodMembers {
     isAlive: (node) => node === self || isAlive(node),
     isReplaced: () => known?.has(self) === false,
     heard(better) {
-      const [node, another] = better.filter((name) => known?.has(name) && starting.has(name))
-      return node !== undefined && another === undefined && !better.some(isAlive) && starting.delete(node)
+      const [node, ...others] = better.filter((name) => known?.has(name) && starting.has(name))
+      if (node === undefined || others.length > 0 || better.some(isAlive)) return false
+      return starting.delete(node)
     },
   }
 }

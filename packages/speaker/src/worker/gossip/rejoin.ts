@@ -45,6 +45,11 @@ export interface Rejoin {
 /** The result of an exchange with one address. `refused` means that the host exists, but no speaker listens on it. */
 type Outcome = 'joined' | 'refused' | 'other-key' | 'silent'
 
+function classifyFailure(error: unknown): Outcome {
+  if (isOtherKey(error)) return 'other-key'
+  return String(error).includes('ECONNREFUSED') ? 'refused' : 'silent'
+}
+
 export function createRejoin({ node, clock, random, memberlist, peers, onOtherKey, onGrace }: RejoinOptions): Rejoin {
   let cancel = () => {}
   let stopped = false
@@ -58,10 +63,7 @@ export function createRejoin({ node, clock, random, memberlist, peers, onOtherKe
     if (gossip === undefined) return 'silent'
     const outcome = await gossip
       .join([address], limit, () => connected.add(address))
-      .then(
-        (): Outcome => 'joined',
-        (error): Outcome => (isOtherKey(error) ? 'other-key' : String(error).includes('ECONNREFUSED') ? 'refused' : 'silent'),
-      )
+      .then((): Outcome => 'joined', classifyFailure)
     connected.delete(address)
     setOtherKey(address, outcome === 'other-key')
     return outcome
@@ -94,13 +96,14 @@ export function createRejoin({ node, clock, random, memberlist, peers, onOtherKe
     return peers().filter((address) => !members.has(address) || otherKey.has(address))
   }
 
-  const self = () =>
+  const ownMember = () =>
     memberlist()
       ?.members()
       .find(({ name }) => name === node)
-  const incarnation = () => self()?.incarnation
+  const incarnation = () => ownMember()?.incarnation
 
-  const pick = (addresses: readonly string[]): readonly string[] => {
+  /** Returns at most MAX_AT_ONCE of the addresses, beginning at a random place. */
+  const limitRound = (addresses: readonly string[]): readonly string[] => {
     if (addresses.length <= MAX_AT_ONCE) return addresses
     const start = Math.floor(random() * addresses.length)
     return Array.from({ length: MAX_AT_ONCE }, (_, i) => addresses[(start + i) % addresses.length] ?? '')
@@ -111,7 +114,7 @@ export function createRejoin({ node, clock, random, memberlist, peers, onOtherKe
     cancel = () => {}
     isJoiningMissing = true
     for (const address of otherKey) if (!peers().includes(address)) setOtherKey(address, false)
-    await within(EVERY_MS / 2, (limit) => Promise.all(pick(missing()).map((address) => joinOne(address, limit))))
+    await within(EVERY_MS / 2, (limit) => Promise.all(limitRound(missing()).map((address) => joinOne(address, limit))))
     isJoiningMissing = false
     schedule()
   }
@@ -130,14 +133,15 @@ export function createRejoin({ node, clock, random, memberlist, peers, onOtherKe
       if (!isJoiningMissing && !stopped) void joinMissing()
     },
     hasStrangers() {
-      if (otherKey.size === 0) return false // asked for each address that is taken
+      if (otherKey.size === 0) return false // This shortcut matters, because the function runs for every address that is taken.
       const members = memberAddresses()
       return [...otherKey].some((address) => !members.has(address))
     },
     async now(limitMs, waitMs, graceMs) {
       const isKnownAlive = Promise.withResolvers<void>()
-      const own = self()?.address // another node may have had it, and be listed there still
-      const addresses = pick(peers().filter((address) => address !== own))
+      // Our own address is skipped. The list may still have it for another node that had it before.
+      const own = ownMember()?.address
+      const addresses = limitRound(peers().filter((address) => address !== own))
       let answered = 0
       /**
        * Dials one peer until it answers. A peer that counts this speaker as dead needs two exchanges: the first tells us so, which raises
@@ -152,13 +156,15 @@ export function createRejoin({ node, clock, random, memberlist, peers, onOtherKe
           outcome = await joinOne(address, limit)
         }
         if (outcome !== 'joined') return
-        if (answered++ === 0) clock.after(REFUTED_MS, isKnownAlive.resolve)
+        answered++
+        if (answered === 1) clock.after(REFUTED_MS, isKnownAlive.resolve)
         if (incarnation() !== incarnationBefore) await joinOne(address, limit)
         isKnownAlive.resolve()
       }
       const all = within(limitMs, (limit) => Promise.all(addresses.map((address) => greet(address, limit))))
       let cancelWait = clock.after(waitMs, () => {
-        if (graceMs === undefined || connected.size === 0 || answered > 0) return isKnownAlive.resolve()
+        const mayBePaused = connected.size > 0 && answered === 0
+        if (graceMs === undefined || !mayBePaused) return isKnownAlive.resolve()
         onGrace([...connected])
         cancelWait = clock.after(graceMs, isKnownAlive.resolve)
       })

@@ -37,13 +37,13 @@ export class Answers {
 
   constructor(deps: AnswersDeps) {
     this.#deps = deps
-    this.#passOver([].values())
+    this.#reconcileNextSlice([].values())
   }
 
   /** Makes the responder answer for the address as decided, and reports the owner. Returns true if the responder had to change. */
   reconcile(address: Ip, cause?: Cause): boolean {
     const answers = this.#decide(address)
-    const isChanged = this.#command(address, answers)
+    const isChanged = this.#updateResponder(address, answers)
     this.#deps.owners.review(address, answers, cause)
     return isChanged
   }
@@ -69,7 +69,9 @@ export class Answers {
     const hasOthers = (address: Ip): boolean => election.table.get(address)?.candidates.some((name) => name !== node) === true
     const pending = new Set(responder.answering().keys().filter(hasOthers))
     return new Promise((resolve) => {
-      this.#onWithdrawn = (address) => pending.delete(address) && pending.size === 0 && resolve()
+      this.#onWithdrawn = (address) => {
+        if (pending.delete(address) && pending.size === 0) resolve()
+      }
       if (pending.size === 0) resolve()
     })
   }
@@ -105,7 +107,7 @@ export class Answers {
   }
 
   /** Updates the responder if it differs from the decisions, and returns whether it did. */
-  #command(address: Ip, answers: readonly LinkAnswer[]): boolean {
+  #updateResponder(address: Ip, answers: readonly LinkAnswer[]): boolean {
     const { responder } = this.#deps
     const wanted: string[] = []
     const standIns = new Map<string, Mac>()
@@ -115,8 +117,9 @@ export class Answers {
       if (answer.absentMac !== undefined) standIns.set(link.name, answer.absentMac)
     }
     const present = responder.linksOf(address)
-    const hasLinks = present !== 'all' && present.size === wanted.length && wanted.every((name) => present.has(name))
-    if (hasLinks && wanted.every((name) => responder.standInOf(address, name) === standIns.get(name))) return false
+    const hasSameLinks = present !== 'all' && present.size === wanted.length && wanted.every((name) => present.has(name))
+    const isUpToDate = hasSameLinks && wanted.every((name) => responder.standInOf(address, name) === standIns.get(name))
+    if (isUpToDate) return false
     if (wanted.length > 0) responder.announce(address, wanted, standIns)
     else {
       responder.withdraw(address)
@@ -126,14 +129,17 @@ export class Answers {
   }
 
   /** Reconciles the next slice of the periodic pass, and schedules the following slice or the next pass. */
-  #passOver(addresses: IteratorObject<Ip>): void {
+  #reconcileNextSlice(addresses: IteratorObject<Ip>): void {
     const { clock, election } = this.#deps
     this.applyLinks()
     const slice = [...addresses.take(ADDRESSES_PER_SLICE)]
-    for (const address of slice) if (this.reconcile(address) && !election.lan.silences.isPending(address)) this.#corrections++
-    this.#cancelPass =
-      slice.length === ADDRESSES_PER_SLICE
-        ? clock.after(BETWEEN_SLICES_MS, () => this.#passOver(addresses))
-        : clock.after(BETWEEN_PASSES_MS, () => this.#passOver(election.table.keys()), SLACK_MS)
+    for (const address of slice) {
+      const isChanged = this.reconcile(address)
+      if (isChanged && !election.lan.silences.isPending(address)) this.#corrections++
+    }
+    const mayHaveMore = slice.length === ADDRESSES_PER_SLICE
+    this.#cancelPass = mayHaveMore
+      ? clock.after(BETWEEN_SLICES_MS, () => this.#reconcileNextSlice(addresses))
+      : clock.after(BETWEEN_PASSES_MS, () => this.#reconcileNextSlice(election.table.keys()), SLACK_MS)
   }
 }

@@ -51,9 +51,9 @@ export class CandidateTable {
     const before = this.entries.get(address)
     this.entries.set(address, delta.entry)
     const linkOwners = Array.from(before ? rules.targetsOf(address) : [], ([, id]) => ids.nameOf(id))
-    return before && linkOwners.length > 0 && isDistantCordon(before, delta.entry, linkOwners, node)
-      ? { do: 'distant-cordon', address, wanted: ids.among(lasting) }
-      : { do: 'set', entry: this.#translate(delta.entry) }
+    const isDistant = before !== undefined && linkOwners.length > 0 && isDistantCordon(before, delta.entry, linkOwners, node)
+    if (isDistant) return { do: 'distant-cordon', address, wanted: ids.among(lasting) }
+    return { do: 'set', entry: this.#translate(delta.entry) }
   }
 
   #translate(entry: TableEntry): AddressCandidates {

@@ -109,7 +109,7 @@ function stage(heartbeats?: HeartbeatOptions) {
     close: () => void did.push('close'),
   }
   const wire = {} as Required<ResponderOptions> & { onReachable(is: boolean): void }
-  const idle = { setMeta() {}, links() {}, podAddress() {}, addKey() {}, stop() {}, health: () => 0, members: () => [] }
+  const idle = { setMeta() {}, links() {}, setPodAddress() {}, addKey() {}, stop() {}, health: () => 0, members: () => [] }
   const fast = new Layer2(
     { node: 'a', gossip: {} as GossipOptions, exclude: [], heartbeats, refreshMs: 0 },
     {

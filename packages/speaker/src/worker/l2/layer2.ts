@@ -130,7 +130,7 @@ export class Layer2 implements Announcer<Layer2Message> {
         this.#heartbeats?.addCluster(message.cluster)
         break
       case 'peers':
-        this.gossip?.podAddress(message.own)
+        this.gossip?.setPodAddress(message.own)
         this.#speakers.listed = message
         break
       case 'kube-proxy':
@@ -141,7 +141,8 @@ export class Layer2 implements Announcer<Layer2Message> {
         break
       case 'pods':
         this.#speakers.setPods(message.nodes)
-        this.#election.setSpeaker({ leaving: this.#speakers.pods.isReplaced() }) // Others may take over before the SIGTERM.
+        // This speaker counts as leaving once its pod terminates, because others may take over before SIGTERM arrives.
+        this.#election.setSpeaker({ leaving: this.#speakers.pods.isReplaced() })
         if (this.#speakers.hasGossip) this.#election.reviewRivals()
         else this.#election.applyMembers({ because: 'PodsChanged' })
     }
@@ -326,14 +327,18 @@ export class Layer2 implements Announcer<Layer2Message> {
     const election = this.#election
     const link = this.#links.named(lanClaim.link)?.index
     if (link === undefined) return
-    this.#heartbeats?.drain() // A waiting heartbeat may name the next holder.
+    this.#heartbeats?.drain() // A heartbeat in the queue may show that the claim comes from the next link owner.
     if (!lanClaim.isAnswer) election.hearAnnouncement(link, address, mac)
-    if (!this.#lifecycle.isServing || pods.isReplaced() || !election.rules.holdsOn(address).includes(link)) return
-    if (!hasGossip && pods.heard(election.betterCandidates(address))) election.applyMembers({ because: 'PodsChanged' })
-    else {
-      election.checkLanClaim(link, lanClaim)
-      this.#deps.report({ type: 'foreign', address, mac, link: lanClaim.link })
+    const isOursToDefend = this.#lifecycle.isServing && !pods.isReplaced() && election.rules.holdsOn(address).includes(link)
+    if (!isOursToDefend) return
+
+    const isFromRestartedSpeaker = !hasGossip && pods.heard(election.betterCandidates(address))
+    if (isFromRestartedSpeaker) {
+      election.applyMembers({ because: 'PodsChanged' })
+      return
     }
+    election.checkLanClaim(link, lanClaim)
+    this.#deps.report({ type: 'foreign', address, mac, link: lanClaim.link })
   }
 
   // Counters

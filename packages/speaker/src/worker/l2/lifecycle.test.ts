@@ -14,8 +14,8 @@ test('a speaker that gossip leaves alone dials once each time that heartbeats re
   lifecycle.rejoin.soon = () => void dials++
   lifecycle.phase = 'serving'
   for (const times of [1, 2]) {
-    lifecycle.meetHeard()
-    lifecycle.meetHeard()
+    lifecycle.dialIfAlone()
+    lifecycle.dialIfAlone()
     clock.advance(5_000)
     expect(dials).toBe(times)
   }

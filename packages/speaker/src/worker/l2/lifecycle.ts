@@ -69,8 +69,8 @@ export class Lifecycle {
   readonly #returned = new Map<number, RejoinWait>()
   /** Members that were lost without a leave. */
   readonly #lost = new Set<string>()
-  #missedUntil = 0
-  #willMeet = false
+  #onMissedDueAt = 0
+  #isDialScheduled = false
 
   constructor(options: LifecycleOptions) {
     this.#options = options
@@ -134,12 +134,12 @@ export class Lifecycle {
    * Called when another node's heartbeats are heard. If gossip has no other member, it schedules a dial of the peers, because gossip has
    * given that node up, and the next regular dial may be ten seconds away.
    */
-  meetHeard(): void {
+  dialIfAlone(): void {
     const { speakers, clock } = this.#options
-    if (this.#willMeet || !this.isServing || !speakers.isAlone) return
-    this.#willMeet = true
+    if (this.#isDialScheduled || !this.isServing || !speakers.isAlone) return
+    this.#isDialScheduled = true
     clock.after(MEET_HEARD_AFTER_MS, () => {
-      this.#willMeet = false
+      this.#isDialScheduled = false
       if (speakers.isAlone) this.rejoin.soon()
     })
   }
@@ -148,13 +148,13 @@ export class Lifecycle {
   rejoinOn({ returned, wasCut, isPortBack }: LinkChange): void {
     if (!this.#isMember) return
     if (isPortBack) this.rejoin.soon()
-    const isMeeting = this.#returned.size > 0
+    const isRoundRunning = this.#returned.size > 0
     for (const link of returned) {
       const wait = { isSilent: !this.isHeartbeatsOnly, wasCut }
       this.#returned.set(link, wait)
-      if (isMeeting) this.#options.clock.after(REJOIN_MS, () => this.#endSilence(link, wait))
+      if (isRoundRunning) this.#options.clock.after(REJOIN_MS, () => this.#endSilence(link, wait))
     }
-    if (!isMeeting) void this.#meetMembers()
+    if (!isRoundRunning) void this.#rejoinUntilNoLinkWaits()
   }
 
   get #isMember(): boolean {
@@ -162,7 +162,7 @@ export class Lifecycle {
   }
 
   /** Dials the members until no returned link is waiting. A link that returns during one round waits for the next round. */
-  async #meetMembers(): Promise<void> {
+  async #rejoinUntilNoLinkWaits(): Promise<void> {
     while (this.#returned.size > 0) {
       const waiting = [...this.#returned]
       const contacted = await this.rejoin.now(REJOIN_MS, REJOIN_MS)
@@ -211,26 +211,32 @@ export class Lifecycle {
     const { report, speakers } = this.#options
     const { name, state } = event.member
     if (event.type === 'accused') {
-      if (this.#noteMissed())
+      const isFirstAccusation = this.#scheduleOnMissed()
+      if (isFirstAccusation)
         report({ type: 'log', level: 'warn', msg: 'peers declared this node dead', fields: { op: 'memberDiscovery' } })
-    } else if (event.type === 'conflict') {
-      report({ type: 'fault', fault: 'MemberNameTwice', fields: { member: name, address: event.other.address } })
-    } else {
-      const change = event.type === 'leave' && state !== 'left' ? 'lost' : event.type
-      if (change === 'leave') speakers.noteLeave(name)
-      if (change === 'lost') this.#lost.add(name)
-      if (this.#lost.size > MAX_LOST) for (const oldest of this.#lost.values().take(1)) this.#lost.delete(oldest)
-      if (change === 'join' && this.#lost.delete(name)) this.#noteMissed()
-      this.#applyMembers({ because: BECAUSE[change], member: name })
-      report({ type: 'member', change, name, members: this.#memberNames() })
+      return
     }
+    if (event.type === 'conflict') {
+      report({ type: 'fault', fault: 'MemberNameTwice', fields: { member: name, address: event.other.address } })
+      return
+    }
+
+    const change = event.type === 'leave' && state !== 'left' ? 'lost' : event.type
+    if (change === 'leave') speakers.noteLeave(name)
+    if (change === 'lost') this.#lost.add(name)
+    if (this.#lost.size > MAX_LOST) for (const oldest of this.#lost.values().take(1)) this.#lost.delete(oldest)
+    // A lost member that returns may have been behind a partition, where it counted this node as dead too.
+    const isBack = change === 'join' && this.#lost.delete(name)
+    if (isBack) this.#scheduleOnMissed()
+    this.#applyMembers({ because: BECAUSE[change], member: name })
+    report({ type: 'member', change, name, members: this.#memberNames() })
   }
 
   /** Schedules `onMissed`. Returns false, and does nothing, if it is already scheduled. */
-  #noteMissed(): boolean {
+  #scheduleOnMissed(): boolean {
     const { clock, onMissed } = this.#options
-    if (clock.now() < this.#missedUntil) return false
-    this.#missedUntil = clock.now() + ANNOUNCE_AGAIN_MS
+    if (clock.now() < this.#onMissedDueAt) return false
+    this.#onMissedDueAt = clock.now() + ANNOUNCE_AGAIN_MS
     clock.after(ANNOUNCE_AGAIN_MS, onMissed)
     return true
   }

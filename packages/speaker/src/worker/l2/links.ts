@@ -37,11 +37,13 @@ export class Links {
   host: HostLinks = { counting: [], ports: [], ignored: [] }
   /** Whether gossip has an address at which the other speakers can reach this node. */
   isReachable = true
+  /** The links that may answer ARP and NDP. */
   announcing: readonly Link[] = []
   withHeartbeats: readonly Link[] = []
   /** The interface that has the gossip address. It is taken to be the one that leads to the other nodes and their pods. */
   nodeLink: Link | undefined
   #byIndex: ReadonlyMap<number, Link> = new Map()
+  /** The indexes of the links that may answer for addresses whose advertisements name no interfaces. */
   #unrestricted: ReadonlySet<number> = new Set()
   #ports: readonly Link[] = []
   /**
@@ -61,15 +63,15 @@ export class Links {
     const { counting, ports, ignored, onlyByName } = this.host
     const links = this.isReachable || isHeartbeatsOnly ? counting : counting.map((link) => ({ ...link, carrier: false }))
     const unrestricted = new Set(links.flatMap(({ index }) => (onlyByName?.has(index) ? [] : index)))
-    const isReassigned = ({ index, name }: Link): boolean =>
-      (this.#byIndex.has(index) || index === this.nodeLink?.index) &&
-      (this.at(index)?.name !== name || this.#unrestricted.has(index) !== unrestricted.has(index))
+    const wasInUse = (index: number): boolean => this.#byIndex.has(index) || index === this.nodeLink?.index
+    const hasOtherNameOrScope = ({ index, name }: Link): boolean =>
+      wasInUse(index) && (this.at(index)?.name !== name || this.#unrestricted.has(index) !== unrestricted.has(index))
+    const wasAnnouncingNodeLink = ({ index }: Link): boolean => index === this.nodeLink?.index && this.#byIndex.has(index)
     const change = {
-      returned: returned(links, this.announcing),
+      returned: findCarriersBack(links, this.announcing),
       wasCut: !this.hasCarrier,
-      isPortBack: returned(ports, this.#ports).length > 0,
-      isReassigned:
-        links.some(isReassigned) || ignored.some(({ index }) => index === this.nodeLink?.index && this.#byIndex.has(index)),
+      isPortBack: findCarriersBack(ports, this.#ports).length > 0,
+      isReassigned: links.some(hasOtherNameOrScope) || ignored.some(wasAnnouncingNodeLink),
     }
     this.announcing = links
     this.#routes.clear()
@@ -183,16 +185,18 @@ export class Links {
    * neither of the first two sends on all announcing links, so that the others still know it.
    */
   #findHeartbeatLinks(): readonly Link[] {
+    const { nodeLink } = this
     const selected = this.announcing.filter(({ name }) => this.#selectsAll || this.#named.has(name))
-    const links =
-      this.nodeLink === undefined || !isEthernet(this.nodeLink) ? selected : [...new Set([...selected, this.nodeLink])]
+    const hasEthernetNodeLink = nodeLink !== undefined && isEthernet(nodeLink)
+    const links = hasEthernetNodeLink ? [...new Set([...selected, nodeLink])] : selected
+    if (links.length === 0) return this.announcing
     const toRouters = this.announcing.filter(({ name }) => this.#toRouters.has(name))
-    return links.length > 0 ? [...new Set([...links, ...toRouters])] : this.announcing
+    return [...new Set([...links, ...toRouters])]
   }
 }
 
 /** Whether the link is up and can carry heartbeats. Loopback, InfiniBand and tunnels such as WireGuard cannot. */
 const isEthernet = ({ up, broadcast, noArp, mac }: Link): boolean => up && broadcast && !noArp && mac !== '00:00:00:00:00:00'
 
-const returned = (now: readonly Link[], before: readonly Link[]): readonly number[] =>
+const findCarriersBack = (now: readonly Link[], before: readonly Link[]): readonly number[] =>
   now.flatMap(({ index, carrier }) => (carrier && !before.some((link) => link.index === index && link.carrier) ? index : []))

@@ -38,64 +38,74 @@ interface Reported extends Pick<OwnerChange, 'service' | 'owner' | 'silent' | 's
 
 export class Owners {
   readonly #deps: OwnersDeps
-  readonly #reported = new Map<Ip, Reported>()
+  readonly #lastReported = new Map<Ip, Reported>()
   /** The last `interface-missing` report for each address, as a string to compare with. */
-  readonly #missing = new Map<Ip, string>()
+  readonly #lastMissingInterfaces = new Map<Ip, string>()
   /** Why this node took or gave up an address, until `review` uses it. */
-  readonly #causes = new Map<Ip, Cause>()
+  readonly #pendingCauses = new Map<Ip, Cause>()
   /** The indexes of the links on which this node has answered a request, whether from a client or from another speaker's probe. */
-  readonly #withClients = new Set<number>()
-  #changes: OwnerChange[] = []
-  #answering = new Map<Ip, readonly string[]>()
+  readonly #answeredLinks = new Set<number>()
+  #pendingChanges: OwnerChange[] = []
+  #pendingAnswering = new Map<Ip, readonly string[]>()
 
   constructor(deps: OwnersDeps) {
     this.#deps = deps
   }
 
   noteCause(address: Ip, cause: Cause): void {
-    this.#causes.set(address, cause)
+    this.#pendingCauses.set(address, cause)
   }
 
   /** Records that a request was answered on the link, so that later reviews treat it as a LAN. Also forgets links that are gone. */
   noteRequest(link: number): void {
-    if (this.#withClients.has(link)) return
-    for (const known of this.#withClients) if (this.#deps.links.at(known) === undefined) this.#withClients.delete(known)
-    this.#withClients.add(link)
+    if (this.#answeredLinks.has(link)) return
+    for (const known of this.#answeredLinks) if (this.#deps.links.at(known) === undefined) this.#answeredLinks.delete(known)
+    this.#answeredLinks.add(link)
   }
 
   /**
    * Works out the owner of an address from the decision on each link, and queues a report if anything has changed. `event` is the cause to
    * report if `noteCause` has recorded none.
    */
-  review(address: Ip, all: readonly LinkAnswer[], event: Cause | undefined): void {
+  review(address: Ip, allAnswers: readonly LinkAnswer[], event: Cause | undefined): void {
     const { node, election } = this.#deps
-    const answers = this.#onLans(address, all)
+    const answers = this.#preferLanLinks(address, allAnswers)
     const isAnswered = answers.some(({ answer }) => answer.why === 'Answers')
     if (!isAnswered && answers.some(isUndecided)) return
-    const [entry, before] = [election.table.get(address), this.#reported.get(address)]
+
+    const entry = election.table.get(address)
+    const previous = this.#lastReported.get(address)
+    const service = entry?.service ?? previous?.service ?? ''
     const linkOwners = this.#linkOwnersOf(address, answers)
-    const owner = this.#ownerAmong(address, [...linkOwners.values()], answers)
-    const silent = owner === node && !isAnswered ? whyOwnerIsSilent(answers) : undefined
-    const answering = all.flatMap(({ link, answer }) => (isAnswered && answer.why === 'Answers' ? link.name : []))
-    const service = entry?.service ?? before?.service ?? ''
-    const [standsInFor] = answers.flatMap(
-      ({ link }) => (linkOwners.get(link.name) === owner && election.standsInFor(link.index, address)) || [],
-    )
-    const now = { service, owner, silent, standsInFor, linkOwners: [...linkOwners].join(), answering: answering.join() }
-    const cause = this.#causes.get(address) ?? event ?? { because: owner === node ? 'Vacant' : 'AnotherHolds' }
-    this.#causes.delete(address)
-    this.#reportMissing(address, entry, owner)
-    if (isUnchanged(now, before)) return
-    if (owner === undefined) this.#reported.delete(address)
-    else this.#reported.set(address, now)
-    const last = before?.owner ?? (cause.because === 'MemberLost' && owner === node ? cause.member : undefined)
-    this.#queueChange({ member: undefined, ...cause, address, service, owner, before: last, silent, standsInFor, linkOwners })
-    if (now.answering !== (before?.answering ?? '')) this.#queueAnswering(address, answering)
+    const owner = this.#chooseOwner(address, [...linkOwners.values()], answers)
+    const isOwner = owner === node
+    const silent = isOwner && !isAnswered ? whyOwnerIsSilent(answers) : undefined
+    const answering = allAnswers.flatMap(({ link, answer }) => (isAnswered && answer.why === 'Answers' ? link.name : []))
+    const [standsInFor] = answers.flatMap(({ link }) => {
+      if (linkOwners.get(link.name) !== owner) return []
+      return election.standsInFor(link.index, address) || []
+    })
+    const current = { service, owner, silent, standsInFor, linkOwners: [...linkOwners].join(), answering: answering.join() }
+
+    // A recorded cause is used up even if nothing has changed.
+    const cause = this.#pendingCauses.get(address) ?? event ?? { because: isOwner ? 'Vacant' : 'AnotherHolds' }
+    this.#pendingCauses.delete(address)
+
+    this.#reportMissingInterfaces(address, entry, owner)
+    if (isUnchanged(current, previous)) return
+    if (owner === undefined) this.#lastReported.delete(address)
+    else this.#lastReported.set(address, current)
+
+    // If no owner was reported before, a takeover from a lost node still tells who had the address.
+    const lostNode = isOwner && cause.because === 'MemberLost' ? cause.member : undefined
+    const before = previous?.owner ?? lostNode
+    this.#queueChange({ member: undefined, ...cause, address, service, owner, before, silent, standsInFor, linkOwners })
+    if (current.answering !== (previous?.answering ?? '')) this.#queueAnswering(address, answering)
   }
 
   flush = (): void => {
-    const changes = this.#changes
-    this.#changes = []
+    const changes = this.#pendingChanges
+    this.#pendingChanges = []
     if (changes.length > 0) this.#deps.report({ type: 'owners', changes })
   }
 
@@ -104,12 +114,12 @@ export class Owners {
    * those and wins the election there, so every node would call itself the owner. Keeps all links if none looks like a LAN, or if
    * MetalLB's gossip election decides this address.
    */
-  #onLans(address: Ip, all: readonly LinkAnswer[]): readonly LinkAnswer[] {
+  #preferLanLinks(address: Ip, all: readonly LinkAnswer[]): readonly LinkAnswer[] {
     if (all.length < 2) return all
     const { election, links } = this.#deps
     const isLan = ({ link, answer }: LinkAnswer): boolean =>
       election.rules.on(link.index)?.isShared() ||
-      this.#withClients.has(link.index) ||
+      this.#answeredLinks.has(link.index) ||
       link === links.nodeLink ||
       answer.why === 'OtherSpeakerAnswers' ||
       isInSubnet(link, address)
@@ -130,14 +140,17 @@ export class Owners {
    * one's node.
    */
   #linkOwnerOf(address: Ip, linkAnswer: LinkAnswer): string | undefined {
-    const { election, speakers } = this.#deps
+    const { node, election, speakers, clock } = this.#deps
     const { link, answer } = linkAnswer
-    if (answer.why === 'OtherSpeakerAnswers') return answer.node === this.#deps.node ? undefined : answer.node
+    if (answer.why === 'OtherSpeakerAnswers') return answer.node === node ? undefined : answer.node
     if (answer.why === 'LinksCut' || isUndecided(linkAnswer)) return undefined
-    const leftTo =
-      answer.why === 'NotOwner' ? election.lan.left.machineOf(address, link.index, this.#deps.clock.now()) : undefined
-    const linkOwner = (leftTo && speakers.nodeOf(leftTo)) ?? election.linkOwnerOn(link.index, address)
-    return answer.why === 'NotOwner' && linkOwner === this.#deps.node ? undefined : linkOwner // the other card of this node speaks for itself
+    if (answer.why !== 'NotOwner') return election.linkOwnerOn(link.index, address)
+
+    const leftToMac = election.lan.left.machineOf(address, link.index, clock.now())
+    const leftToNode = leftToMac && speakers.nodeOf(leftToMac)
+    const linkOwner = leftToNode ?? election.linkOwnerOn(link.index, address)
+    // If this node holds the address through another NIC on the same LAN, that NIC's link reports it.
+    return linkOwner === node ? undefined : linkOwner
   }
 
   /**
@@ -147,45 +160,48 @@ export class Owners {
    * has no working link for the address, so that it is reported as an owner that cannot answer.
    * 3. The link owner on the first link that has one.
    */
-  #ownerAmong(address: Ip, linkOwners: readonly string[], answers: readonly LinkAnswer[]): string | undefined {
+  #chooseOwner(address: Ip, linkOwners: readonly string[], answers: readonly LinkAnswer[]): string | undefined {
     const { node, election, links } = this.#deps
     if (linkOwners.includes(node)) return node
     const byGossip = links.hasCarrier ? election.ownerByGossip(address) : undefined
-    const lacksLink = answers.every(({ answer }) => answer.why === 'LinksCut')
-    return byGossip === node && !lacksLink ? linkOwners[0] : (byGossip ?? linkOwners[0])
+    if (byGossip !== node) return byGossip ?? linkOwners[0]
+    const hasNoWorkingLink = answers.every(({ answer }) => answer.why === 'LinksCut')
+    return hasNoWorkingLink ? node : linkOwners[0]
   }
 
   /**
    * Reports the interfaces that an address's advertisements name but this node lacks, whenever that list changes. Only one node reports:
    * the owner, or the first candidate if there is no owner.
    */
-  #reportMissing(address: Ip, entry: TableEntry | undefined, owner: string | undefined): void {
+  #reportMissingInterfaces(address: Ip, entry: TableEntry | undefined, owner: string | undefined): void {
     const { node, links, report } = this.#deps
-    const isOurs = (owner ?? entry?.candidates[0]) === node && links.announcing.length > 0
-    const named = entry === undefined || entry.interfaces === 'all' || !isOurs ? [] : entry.interfaces
-    const interfaces = named.filter((name) => links.named(name) === undefined)
-    const nowhere = interfaces.length === named.length
-    const text = [nowhere, ...interfaces].join()
-    if (interfaces.length === 0) this.#missing.delete(address)
-    else if (text !== this.#missing.get(address)) {
-      this.#missing.set(address, text)
-      report({ type: 'interface-missing', address, interfaces, nowhere })
+    const isReporter = (owner ?? entry?.candidates[0]) === node && links.announcing.length > 0
+    const required = isReporter && entry !== undefined && entry.interfaces !== 'all' ? entry.interfaces : []
+    const missing = required.filter((name) => links.named(name) === undefined)
+    if (missing.length === 0) {
+      this.#lastMissingInterfaces.delete(address)
+      return
     }
+    const nowhere = missing.length === required.length
+    const fingerprint = [nowhere, ...missing].join()
+    if (fingerprint === this.#lastMissingInterfaces.get(address)) return
+    this.#lastMissingInterfaces.set(address, fingerprint)
+    report({ type: 'interface-missing', address, interfaces: missing, nowhere })
   }
 
   /** Queues a change for a later turn of the event loop, so that the ARP and NDP frames of this turn go out first. */
   #queueChange(change: OwnerChange): void {
-    if (this.#changes.push(change) === 1) this.#deps.clock.after(0, this.flush)
+    if (this.#pendingChanges.push(change) === 1) this.#deps.clock.after(0, this.flush)
   }
 
   #queueAnswering(address: Ip, links: readonly string[]): void {
-    if (this.#answering.size === 0) this.#deps.clock.after(REPORT_LINKS_AFTER_MS, this.#flushAnswering)
-    this.#answering.set(address, links)
+    if (this.#pendingAnswering.size === 0) this.#deps.clock.after(REPORT_LINKS_AFTER_MS, this.#flushAnswering)
+    this.#pendingAnswering.set(address, links)
   }
 
   #flushAnswering = (): void => {
-    const addresses = this.#answering
-    this.#answering = new Map()
+    const addresses = this.#pendingAnswering
+    this.#pendingAnswering = new Map()
     this.flush()
     this.#deps.report({ type: 'answering', addresses })
   }
@@ -199,13 +215,13 @@ const FAULTS_BY_PRIORITY = ['AddressConflict', 'SocketClosed', 'LinksCut'] as co
 const whyOwnerIsSilent = (answers: readonly LinkAnswer[]): OwnFault =>
   FAULTS_BY_PRIORITY.find((fault) => answers.some(({ answer }) => answer.why === fault)) ?? 'InterfaceMissing'
 
-function isUnchanged(now: Reported, before: Reported | undefined): boolean {
-  if (before === undefined) return now.owner === undefined
+function isUnchanged(current: Reported, previous: Reported | undefined): boolean {
+  if (previous === undefined) return current.owner === undefined
   return (
-    now.owner === before.owner &&
-    now.silent === before.silent &&
-    now.standsInFor === before.standsInFor &&
-    now.linkOwners === before.linkOwners &&
-    now.answering === before.answering
+    current.owner === previous.owner &&
+    current.silent === previous.silent &&
+    current.standsInFor === previous.standsInFor &&
+    current.linkOwners === previous.linkOwners &&
+    current.answering === previous.answering
   )
 }
