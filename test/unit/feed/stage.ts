@@ -52,8 +52,8 @@ function openSpeaker(node: string, clock: VirtualClock, members: readonly string
     port: { from: node, pod: `speaker-${node}`, open },
     loses: (other: string) => report({ type: 'verdict', verdict: 'lost', node: other, link: 'eth0', silentMs: 350 }),
     sees(address: Ip, owner: string | undefined, more: Partial<OwnerChange> = {}): void {
-      const holders = new Map(owner === undefined ? [] : [['eth0', owner]])
-      const change = { address, service: 'shop/web', owner, before: observed.owner(address)?.owner, member: undefined, holders }
+      const linkOwners = new Map(owner === undefined ? [] : [['eth0', owner]])
+      const change = { address, service: 'shop/web', owner, before: observed.owner(address)?.owner, member: undefined, linkOwners }
       report({ type: 'owners', changes: [{ ...change, because: owner === node ? 'Vacant' : 'AnotherHolds', ...more }] })
     },
   }
