@@ -1,7 +1,10 @@
 /** Says which Services a claim awaits after a restore, and for how long. allocate/restore.ts has the reasons. */
 import type { ClaimView, Cooldown, Holder, Move, ServiceKey, ServiceView } from '../facts.ts'
 
-/** For this long after its restore, a claim keeps its missing holders, and no other Service can get the address. */
+/**
+ * For this long after its restore, a claim keeps its missing holders, so other Services can only share the address. The exception is a
+ * Service that already uses the address and clashes with them.
+ */
 export const CLAIM_WAITS_MS = 300_000
 /** For this long after a restore or the order of a move, an address is kept for its former Service, at least by a cooldown. */
 export const RESTORED_COOLDOWN_MS = 86_400_000

@@ -198,7 +198,8 @@ function suppliesIn({ inCooldown, pools }: AddressIndex): readonly Supply[] {
  * Returns addresses from the first pool that has all families that the Service needs. Pools in which it has or had an address are tried
  * first. If no pool has both families, a PreferDualStack Service gets one address, preferably of its primary family.
  *
- * A pool that waits for NetBox is not skipped: the Service waits with it. The reasons why free addresses were denied are appended to
+ * A pool that lacks only addresses that it awaits from NetBox is not skipped: the Service waits, or with PreferDualStack takes the family
+ * that is available. The reasons why free addresses were denied are appended to
  * `limits`.
  */
 function firstPoolWith(

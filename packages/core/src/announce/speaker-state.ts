@@ -34,7 +34,7 @@ export interface SpeakerState extends ResponseHeader {
   readonly started: string
   /** The reasons why the speaker is not ready. The list is empty when it is ready. */
   readonly missing: readonly string[]
-  /** The gossip members, including this speaker. It is null without gossip, where every speaker counts as alive. */
+  /** The gossip members, including this speaker. It is null without gossip, where the speakers' pods show which nodes are alive. */
   readonly members: Some<string> | null
   /** The addresses of the speakers that know only a former gossip key. Missing before 0.2.0. */
   readonly onFormerKey?: readonly string[] | undefined

@@ -58,7 +58,7 @@ export interface NetBoxReport {
 
 export interface KeptEntry {
   readonly why: string
-  /** The Services that have or had the address. Other Services get it only if they request it. */
+  /** The Services that have or had the address. Other Services get it only if they request it, or share it while it is in use. */
   readonly for: readonly string[]
 }
 

@@ -17,7 +17,7 @@ export interface AnnouncerOptions {
   readonly ignoreExcludeLB: boolean
   readonly cluster: Cluster
   readonly clock: Clock
-  /** Returns milliseconds since the epoch, for timestamps in reports. Without it, as in simulations, `clock.now` is used. */
+  /** Returns milliseconds since the epoch, for timestamps in reports. Without it, as in unit tests, `clock.now` is used. */
   readonly wallNow?: () => number
   readonly log: Log
   readonly metrics: SpeakerMetrics
