@@ -1,3 +1,4 @@
+/** Connects the controller to its cluster: an API server with a leader election, or a folder of manifests. */
 import { leaseName } from '@clarion/core'
 import { openFolder } from '@clarion/folder'
 import { CONTROLLER_KINDS, SPEAKER_LABELS } from '@clarion/kinds'
@@ -64,15 +65,16 @@ export function connectServer(program: Program, client: ApiClient): Context {
   const { flags, namespace, identity, log, clock, localNow, random } = program
   const name = flags['webhook-mode'] === 'onlywebhook' ? WEBHOOKS_LEASE : leaseName(flags['lb-class'])
   let trouble: string | undefined
-  const onTrouble = (now: string | undefined) => {
-    trouble = now
-    if (now === undefined) log.info('lease reached again', { op: 'leaderElection', lease: name })
-    else log.warn('lease not reached', { op: 'leaderElection', lease: name, error: now })
+  const onTrouble = (error: string | undefined) => {
+    trouble = error
+    if (error === undefined) log.info('lease reached again', { op: 'leaderElection', lease: name })
+    else log.warn('lease not reached', { op: 'leaderElection', lease: name, error })
   }
   const onWriteTrouble = (error: string | undefined) => {
     if (error === undefined) log.info('lease can be written again', { op: 'leaderElection', lease: name })
     else log.warn('cannot renew or take the lease', { op: 'leaderElection', lease: name, error })
   }
+  // A sibling shares the connection but has its own request queue, so a renewal never waits behind the allocator's writes.
   const leader = startLeader({
     requestLease: leasePort({ client: client.sibling(), namespace, name, wallNow: localNow, onTrouble, onWriteTrouble }),
     me: identity,
@@ -83,6 +85,7 @@ export function connectServer(program: Program, client: ApiClient): Context {
       log.info('lease seen', { op: 'leaderElection', lease: name, holder })
     },
   })
+  // Cooldowns and reservations compare dates in objects, so they follow the API server's clock. The Lease gets this machine's time.
   const wallNow = () => client.serverNow()
   const cluster = openApiCluster({
     ...commonOptions(program),
@@ -97,6 +100,7 @@ export function connectServer(program: Program, client: ApiClient): Context {
     mayWrite: leader.whyNotWrite,
     writeWithin: leader.writeWithin,
   })
+  // The Lease is released only if no write can still be applied, so every effect passes this counter.
   const writes = countOpenWrites((effect) => cluster.perform(effect), leader.writeWithin, clock)
   const connection: Connection = {
     cluster: { ...cluster, perform: writes.perform },

@@ -19,6 +19,7 @@ export interface Controller extends Pick<Allocator, 'started' | 'decisions'>, St
  */
 export function startController(flags: ControllerFlags, host: ControllerHost, copy?: KeptConfigAnswer): Controller {
   const { lead } = host
+  // All parts get a lead that also pauses while the watch cache is listed again.
   const context = createContext(flags, { ...host, ...(lead && { lead: leadOnFreshFacts({ ...host, lead }) }) })
   if (copy !== undefined && 'unread' in copy) host.log.warn('kept configuration not read', { op: 'startup', error: copy.unread })
   const report = createReport(context)

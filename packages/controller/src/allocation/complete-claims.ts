@@ -17,6 +17,7 @@ const MAX_CLAIMS_PER_PASS = 128
 export interface ClaimCompletionOptions {
   readonly claims: ReadonlyMap<Ip, ClaimView>
   readonly clock: Clock
+  /** Retries, at a slow pace, the writes that RBAC or admission refuse. */
   readonly refusals?: Refusals | undefined
   readonly leads: () => boolean
   /** Whether the allocator has no Service to plan or write. */
@@ -39,6 +40,7 @@ export function createClaimCompletion(options: ClaimCompletionOptions): ClaimCom
   const { claims, clock, leads, isIdle, perform, record, writeFailed, refusals } = options
   const incomplete = new Set<Ip>()
   const limitWrites = createLimiter(MAX_IN_FLIGHT)
+  /** Slows down the writes of a claim that another program keeps undoing. */
   const repairs = new Repairs(clock)
   let cancelPass: (() => void) | undefined
   let isWriting = false

@@ -1,5 +1,5 @@
 /**
- * Ends the cooldowns of released addresses, with one timer for all of them. A cooldown ends when its time is over, or a moment after its
+ * Ends cooldowns, in which a released address is kept for its former Service. One timer serves all of them. A cooldown ends when its time is over, or a moment after its
  * pool was deleted or stopped having a cooldown.
  */
 import type { Refusals } from '@clarion/cluster'
@@ -22,10 +22,12 @@ const MAX_IN_FLIGHT = 8
 export interface CooldownTimerOptions {
   readonly index: AddressIndex
   readonly clock: Clock
+  /** Retries, at a slow pace, the writes that RBAC or admission refuse. */
   readonly refusals?: Refusals | undefined
   /** Returns the milliseconds since the epoch. */
   readonly wallNow: () => number
   readonly leads: () => boolean
+  /** For so long after a change of the pools, a missing pool ends no cooldown. */
   readonly releaseDelayMs?: number | undefined
   /** Whether a release hold is in force. The pools may then be missing by mistake. */
   readonly isHeld: () => boolean
@@ -123,4 +125,5 @@ export function createCooldownTimer(options: CooldownTimerOptions): CooldownTime
   }
 }
 
+/** The key of a cooldown's write among the refusals. */
 const nameCooldown = ({ claim }: CooldownAddress): string => `rest of ${claim.address}`

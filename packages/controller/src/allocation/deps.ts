@@ -41,6 +41,7 @@ export interface AllocatorReport extends GuardReport, OthersReport, ReservingRep
   counted(index: AddressIndex): void
 }
 
+/** What the helpers may use of the loop. */
 export interface Loop extends AllocatorOptions {
   readonly index: AddressIndex
   readonly leads: () => boolean
@@ -52,13 +53,16 @@ export interface Loop extends AllocatorOptions {
 export interface LoopDeps {
   /** Keeps Services from losing their addresses at once: a small loss is delayed, and a large one is held until it is confirmed. */
   readonly guard: ReleaseGuard
+  /** Runs the guard again when time passes or a Service changes. */
   readonly losses: LossWatch
   /** Detects another allocator, such as a MetalLB controller, that writes the same Services. */
   readonly otherAllocator: ForeignWrites
   readonly runner: EffectRunner
   readonly retries: Retries
+  /** Reconciles AddressReservations and AddressQuotas. */
   readonly reserving: Reserving
   readonly cooldowns: ReturnType<typeof createCooldownTimer>
+  /** Adds missing details to the claims of earlier releases. */
   readonly completion: ReturnType<typeof createClaimCompletion>
   /** Slows the repair of a status that another program keeps overwriting. */
   readonly overwritten: ReturnType<typeof createOverwritten>
@@ -68,6 +72,7 @@ export interface LoopDeps {
 export function createLoopDeps(loop: Loop & { readonly isIdle: () => boolean; readonly isStopped: () => boolean }): LoopDeps {
   const { cluster, index, report, mark, markAll } = loop
   const { facts, refusals } = cluster
+  // `index.waiting` has the pending Services that a freed address may help.
   const markWaiting = () => mark(index.waiting)
   const losses = watchLosses({ ...loop, facts, changed: markAll })
   const { guard } = losses

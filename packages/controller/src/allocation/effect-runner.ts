@@ -60,7 +60,7 @@ export function createEffectRunner({
       for (const effect of effects) {
         if (isStopped()) return 'stopped'
         if (!leads()) {
-          index.noteUndone(key)
+          index.noteUndone(key) // The Service's events were not recorded, so its next plan must include them again.
           return 'stopped'
         }
         const outcome = await perform(effect)
@@ -68,6 +68,7 @@ export function createEffectRunner({
         const takenAddress = effect.do === 'claim-address' && outcome.why === 'AlreadyExists' ? effect.address : undefined
         // If the answer to an earlier try was lost, the existing claim is the Service's own. Indexing it keeps the Service on that address.
         if (takenAddress !== undefined && facts.claims.has(takenAddress) && noteDone(effect)) freed()
+        // The index avoids an address whose claim exists but is not in the cache, so that the retry picks another.
         index.noteUndone(key, takenAddress)
         report.writeFailed(effect, outcome.why, outcome.message)
         return { effect, outcome }

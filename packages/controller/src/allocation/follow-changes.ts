@@ -16,6 +16,7 @@ export function followChanges(deps: AllocatorDeps): (changes: readonly Change[])
   const { cluster, index, guard, losses, otherAllocator, reserving, completion, retries } = deps
   const { report, leads, mark, markAll, evaluateAndMark } = deps
   const { facts } = cluster
+  // `mark` queues Services, and `index.waiting` has the pending ones that a freed address may help.
 
   const noteService = (key: ServiceKey): void => {
     otherAllocator.note(key, facts.services.get(key), leads())
@@ -54,9 +55,11 @@ export function followChanges(deps: AllocatorDeps): (changes: readonly Change[])
         markAll()
         break
       case 'health':
+        // All watches are current again, so the API server is back.
         if (cluster.health?.().stale.length === 0) retries.retryAllNow()
         break
       case 'faults':
+        // The set of unparsable objects has changed. An address that was avoided for its unreadable claim may be usable again.
         report.faults(facts.faults)
         index.forgetHidden()
         markAll()

@@ -1,8 +1,9 @@
 /**
  * Detects another allocator, such as a MetalLB controller that was left running.
  *
- * A Service is suspect if its status gets an IP that this controller has not written. Another Clarion replica would have created an
- * AddressClaim first. So the suspicion is confirmed when our own writes for that Service succeed, which such a claim would have prevented.
+ * A Service is suspect if another writer gives it an IP and the pool's annotation, and that IP has no claim. A Clarion would have created the
+ * AddressClaim first, but our cache may lack it. So the suspicion is confirmed only when our own writes for that Service succeed, which such
+ * a claim would have prevented. After a few confirmed Services the other allocator counts as active (core, allocate/other-allocator.ts).
  */
 import {
   type AddressIndex,
@@ -84,6 +85,7 @@ export function createForeignWrites({ index, lbClass, clock, report, changed }: 
     planned(key, decision, effects) {
       awaitingWrites.delete(key)
       if (!suspects.has(key)) return
+      // While the other allocator is active we write nothing, so each further suspect counts at once, and keeps it active.
       const isWithheld = decision.decision === 'Refused' && decision.refusal.why === 'OtherAllocatorActive'
       if (isWithheld) confirmSuspect(key)
       else if (canConfirmSuspicion(effects)) awaitingWrites.add(key)

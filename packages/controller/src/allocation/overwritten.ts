@@ -32,6 +32,7 @@ export function createOverwritten({ clock, services, requeue, report }: Overwrit
       const status = findSoleStatusWrite(effects)
       const service = status && services.get(status.service)
       if (status === undefined || service === undefined) return effects
+      // If the IPs are right, only the annotation is missing. Such a repair has no `again`, so it is given up in place of being delayed.
       const showsAddresses = service.unreadableIps.length === 0 && service.ips.join() === status.ips.join()
       const repair: Repair = {
         ...writeOf(status),

@@ -62,7 +62,9 @@ export interface Reserving {
 
 export function createReserving(options: ReservingOptions): Reserving {
   const { facts, index, clock, wallNow, leads, perform, report, onChosen, onExpired } = options
+  // The index keeps the parsed reservations and quotas as its `constraints`.
   const { constraints } = index
+  /** The addresses that this controller has chosen for reservations, which count before their status shows them. */
   const choices = new ChosenAddresses()
   /** The last status that was sent for each object, by `EFFECT NAME`. */
   const written = new Map<string, string>()
@@ -148,6 +150,7 @@ export function createReserving(options: ReservingOptions): Reserving {
     return effect === 'write-quota-status' ? facts.quotas.has(name) : facts.reservations.has(name)
   }
 
+  /** Sets a timer for the next reservation that expires. */
   const awaitExpiry = () => {
     cancelExpiry?.()
     cancelExpiry = undefined

@@ -13,6 +13,7 @@ interface RetriesOptions extends Pick<Cluster, 'refusals'> {
   readonly requeue: (key: ServiceKey) => void
 }
 
+/** The key of a Service's writes among `refusals`, the cluster's queue of writes that RBAC or admission has refused. */
 const addressesOf = (key: ServiceKey): string => `addresses of ${key}`
 
 export class Retries {

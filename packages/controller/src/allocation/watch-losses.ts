@@ -1,6 +1,9 @@
 /**
  * Runs the release guard on the clock. A loss is an IP that an edit would take from a Service. The guard counts the losses again when a
  * release delay ends or a Service changes, and each change of the release hold is reported.
+ *
+ * A few losses are *delayed*, in case the next edit gives the IPs back. Many cause a *release hold*, which lasts until the edit is undone or
+ * an operator confirms the hold's token.
  */
 
 import type { ClusterFacts } from '@clarion/cluster'

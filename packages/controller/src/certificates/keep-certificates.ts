@@ -56,7 +56,9 @@ export function keepCertificates(options: KeepOptions): KeptCertificates {
   const { secret, callers, service, names, make, leads, clock, wallNow, random, serve, log, record } = options
   const jitter = random()
   const backoff = createBackoff<string>(clock, random)
+  /** Slows down the writes of a caBundle that another program keeps undoing. */
   const repairs = new Repairs(clock)
+  /** The last seen state of each caller. It has no entry until the caller's watch has synced, and undefined if the object is missing. */
   const seenCallers = new Map<string, CallerSeen | undefined>()
   let storedSecret: CertificateSecret | undefined
   let isSecretRead = false

@@ -48,7 +48,10 @@ export interface ConfigVerdict {
   /** Faults of BGP objects. They invalidate only the BGP part of the configuration. */
   readonly bgpFaults: readonly ConfigFault[]
   readonly warnings: readonly ConfigFault[]
-  /** The configuration that is now in force. It is undefined if the objects are invalid, and the last valid one then stays. */
+  /**
+   * The configuration that is now in force. It is undefined if the objects are invalid, and the last valid one then stays. Only a controller
+   * that starts beside duplicate pools, and so has no valid one, may take the objects without the younger duplicates.
+   */
   readonly taken: Configuration | undefined
 }
 
@@ -78,8 +81,11 @@ export function networksIn({
 
 export class ConfigInForce {
   readonly #options: ConfigInForceOptions
+  /** Supplies the objects for announcing: the present ones, or the last ones of a kind that was deleted altogether. */
   readonly #keeper: ConfigKeeper
+  /** Remembers the former configuration of each Service whose pool is gone, because speakers still announce it from that. */
   readonly #formerPools: FormerPools
+  /** The last valid configurations for the allocator and for announcing. */
   #allocating: Configuration | undefined
   #announcing: Configuration | undefined
   /** The last BGP objects without faults. The kept copy gets these. */
@@ -87,6 +93,7 @@ export class ConfigInForce {
   #copyAtStart: ConfigObjects | undefined
   #verdict: ConfigVerdict = { faults: [], bgpFaults: [], warnings: [], taken: undefined }
   #announcingVerdict = this.#verdict
+  /** The address ranges of the pools, and all spec.externalIPs. They let `#overlaps` check one Service without a full validation. */
   #poolSpans: readonly Span[] = []
   #externalIps = new Set<Ip>()
   /** The Services for which `#overlaps` held at the last validation. A change of one of them can end a warning. */
@@ -174,6 +181,7 @@ export class ConfigInForce {
     return clusterIps.some((ip) => spansWithin(this.#poolSpans, spanOf(ip)).length > 0)
   }
 
+  /** Validates the objects in the cluster. The listener is called if they are new, or if Nodes or Services have changed the verdict. */
   #readForAllocating(hasNewObjects: boolean): void {
     const { cluster, isLeftToOthers } = this.#options
     const { facts } = cluster
@@ -196,6 +204,7 @@ export class ConfigInForce {
     this.#onVerdict(verdict)
   }
 
+  /** Does the same for the objects that the speakers use, and schedules a write of the kept copy. */
   #readForAnnouncing(hasNewObjects: boolean): void {
     const { objects } = this.#keeper.now
     const verdict = verdictOf(readConfig(objects, { nodes: this.#options.cluster.facts.nodes, before: this.#announcing }))

@@ -60,6 +60,7 @@ export function startLeader({
   times = LEAD_TIMES,
   onHolderChanged = () => {},
 }: LeaderOptions): Leader {
+  /** The state of the election. The pure `stepLead` returns the next one, and perhaps a request to send. */
   let lead: Lead = startLead(me, times, clock.now(), false)
   const listeners = new Set<(leads: boolean) => void>()
   let wasLeading = false
@@ -117,6 +118,7 @@ export function startLeader({
   step({ type: 'tick', now: clock.now(), dice: random() })
   return {
     leads,
+    // The time from which this controller may write is set once, when it takes the Lease.
     term: () => lead.writesFrom,
     join: () => step({ type: 'join', now: clock.now() }),
     onChange(listener) {

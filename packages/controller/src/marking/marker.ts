@@ -2,7 +2,8 @@
  * Marks the pods of a dead node as not ready, long before Kubernetes would. When speakers report a node as lost, the marker probes it by
  * TCP, and core's mark/lost-nodes.ts decides. Every replica does this, because the leader may have run on the dead node.
  *
- * In calm times, when no node is lost, it probes all nodes regularly, to learn which of them it can reach at all.
+ * It also probes all nodes regularly (the *calm* probes), to learn which of them it can reach at all. A node that it could not reach before
+ * is *blocked*, as by a firewall, so its silence proves nothing.
  */
 import {
   BlockedNodes,

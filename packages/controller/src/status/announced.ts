@@ -1,7 +1,10 @@
 /**
  * Reconciles the two conditions of our Services: clarion.dev/Announced (core, status/announced-condition.ts), and
  * clarion.dev/AddressAssigned when it changes without the IP (core, allocate/messages.ts). This file computes which conditions a Service
- * should have, and condition-writer.ts decides when they are written.
+ * should have, and condition-writer.ts decides when they are written. To *mark* a Service is to queue it there, and a *step* is one write.
+ *
+ * Announced follows from the speakers' status objects (their *reports*), from the advertisements that select the Service (coverages.ts), and
+ * from the BGP peers that get its routes (reaches.ts).
  */
 import { type Change, type ClusterFacts, staleKinds } from '@clarion/cluster'
 import {
@@ -64,6 +67,7 @@ class ServiceConditions implements AnnouncedConditions {
   readonly #reaches: ReturnType<typeof createReaches>
   readonly #coverages: Coverages
   readonly #writer: ConditionWriter
+  /** The nodes that were NotReady at the last change. This set and the next two fields only serve to notice changes. */
   readonly #downNodes: Set<string>
   #crashedSpeakers: ReadonlySet<string>
   #hadSpeakers: boolean

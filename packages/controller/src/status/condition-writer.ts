@@ -33,6 +33,7 @@ const MAX_IN_FLIGHT = 4
 /** This limits the writes per second, because every kube-proxy receives each of them. */
 const MAX_WRITES_PER_PASS = 256
 
+/** One write that sets or removes one condition of a Service. */
 export type ConditionStep = WriteCondition | RemoveCondition
 
 export interface WriterOptions {
@@ -65,6 +66,7 @@ export class ConditionWriter {
   readonly #limitWrites = createLimiter(MAX_IN_FLIGHT)
   readonly #serviceBackoff: ReturnType<typeof createBackoff<ServiceKey>>
   readonly #serverBackoff: ReturnType<typeof createBackoff<'server'>>
+  /** Slows down the writes that another program keeps undoing. */
   readonly #repairs: Repairs
   #cancelPass: (() => void) | undefined
   #isWriting = false
@@ -93,6 +95,7 @@ export class ConditionWriter {
     for (const key of this.#options.cluster.facts.services.keys()) this.mark(key)
   }
 
+  /** Ends the pause after a failure early, because the watches are current again or this controller has become the leader. */
   endPause(): void {
     this.#serverBackoff.retryAllNow()
   }
@@ -160,6 +163,7 @@ export class ConditionWriter {
     const before = this.#findShown(step)
     const outcome = await cluster.perform(step)
     const write = { object: conditionsOf(key), effect: step.do, service: key }
+    // `refusals` takes over a write that RBAC or admission has refused, and retries it at a slow pace.
     if (cluster.refusals?.note(write, outcome, () => this.#repeatRefused(step))) return
     if (!outcome.done) return this.#noteFailure(step, outcome)
     this.#repairs.done(this.#toRepair(step))

@@ -1,4 +1,10 @@
-/** Caches the coverage of each Service: whether an L2Advertisement, only a BGPAdvertisement, or no advertisement selects it. */
+/**
+ * Caches the coverage of each Service, for its condition and for the gauges. `Coverage.by` says what selects the Service: an
+ * L2Advertisement (`L2`), only a BGPAdvertisement (`OnlyBGP`), or nothing (`None`). `Others` replaces `None` if another program announces.
+ *
+ * A Service's *reach* (reaches.ts) lists the BGP peers that get its routes, or has `why` if none does. It is *unpeered* if no speaker even
+ * tries, which is a gap in the configuration and not an outage.
+ */
 import {
   type Configuration,
   type Coverage,
@@ -17,7 +23,10 @@ export interface Coverages {
   get(key: ServiceKey): Coverage | undefined
   /** Must be called when a Service has changed. */
   note(key: ServiceKey): void
-  /** Sets the configuration, and returns the Services whose coverage has changed. */
+  /**
+   * Sets the configuration, and returns the Services whose coverage has changed. `formerOf` returns the earlier configuration of a Service
+   * whose pool is gone, because speakers still announce it from that.
+   */
   use(config: Configuration, formerOf?: FormerConfigOf): readonly ServiceKey[]
   /** Counts the Services without any advertisement, and those with only a BGPAdvertisement but no peer. */
   uncovered(): Readonly<Record<'NotAdvertised' | 'OnlyBGPAdvertised', number>>

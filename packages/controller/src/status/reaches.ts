@@ -25,6 +25,7 @@ export interface Reaches {
 export function createReaches(cluster: Cluster, lbClass: string | undefined): Reaches {
   let inForce: Configuration | undefined
   let formerOf: FormerConfigOf | undefined
+  /** The finder for the present configuration, nodes and sessions. `renew` replaces it, because it caches its results. */
   let findReach: ((key: ServiceKey) => Reach | undefined) | undefined
   const hasPeers = () => (inForce?.bgp?.peers.length ?? 0) > 0
 

@@ -8,6 +8,7 @@ import type { Cluster } from '@clarion/cluster'
 import { refusedWriteMessage, type ServiceKey } from '@clarion/core'
 import type { Clock } from '@clarion/program'
 
+/** The refusals are read so long after a change, to handle a burst together. */
 const GATHER_MS = 1_000
 /** The events of lasting refusals are recorded again so often, because the API server deletes an event after an hour. */
 const REPEAT_EVENTS_MS = 1_800_000
@@ -29,6 +30,7 @@ export class RefusedWrites {
     })
   }
 
+  /** Returns the API server's message for each Service with a refused write. */
   reasons(): ReadonlyMap<ServiceKey, string> {
     return this.#reasons
   }

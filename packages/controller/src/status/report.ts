@@ -49,9 +49,12 @@ export function createReport({ log, lasting, metrics, clock, lead, perform }: Re
   const leads = () => lead?.leads() !== false
   const poolStatus = createPoolStatus(clock, leads, perform)
   const holdWarnings = new HoldWarnings(perform)
+  // The last reported state of each problem. `publish` writes them all into one object.
   let verdict: { readonly errors: readonly string[]; readonly warnings: readonly string[] } | undefined
   let releaseHold: ReleaseHold | undefined
+  /** Another allocator, while one is active. */
   let others: Others | undefined
+  /** The message about deleted kinds whose last objects are still in force. */
   let kept: string | undefined
   let refusedWrites: ReadonlyMap<ServiceKey, string> | undefined
   let blockedNodes: readonly string[] = []

@@ -21,6 +21,7 @@ export interface Status {
 
 export function startStatus(context: HostContext, { config, allocator, report }: StatusSources): Status {
   const { cluster, clock, lead, leads, log, lasting, metrics } = context
+  // `announced` reconciles the conditions, and everything below feeds it with changes.
   const refused = new RefusedWrites(cluster, clock)
   const announced = startAnnounced({
     ...context,

@@ -47,6 +47,7 @@ export function createReviewer({ namespace, list, known, clock }: ReviewOptions)
     return reads()
   }
 
+  /** `mayWait` is false for the second review of a request, so that it waits at most once. */
   const review = async (kind: ConfigKind, request: AdmissionRequest, mayWait: boolean): Promise<AdmissionVerdict> => {
     const proposal = proposalOf(kind, request)
     if ('invalid' in proposal) {
@@ -58,10 +59,10 @@ export function createReviewer({ namespace, list, known, clock }: ReviewOptions)
     const { config, allocator, networks } = known()
     let lists = listsOf(config)
     const unreadable: string[] = []
-    for (const [listedKind, now] of listed) {
-      if ('ok' in now) return refuseAsUnread(now)
-      lists = { ...lists, [listedKind]: now.lists[listedKind] }
-      unreadable.push(...now.unreadable)
+    for (const [listedKind, result] of listed) {
+      if ('ok' in result) return refuseAsUnread(result) // Only a failure has that field.
+      lists = { ...lists, [listedKind]: result.lists[listedKind] }
+      unreadable.push(...result.unreadable)
     }
     const stored: ClusterState = { namespace, lists, unreadable, allocator, networks }
     const verdict = admit(proposal, { ...stored, lists: admitted.addTo(lists, kinds, clock.now()) })

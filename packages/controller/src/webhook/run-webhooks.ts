@@ -15,6 +15,7 @@ import { serveHttps } from './serve-https.ts'
 
 /** The timeout of the webhook's own lists. It is well below the ten seconds for which the API server waits for a webhook. */
 const LIST_WITHIN_MS = 3_000
+/** This CRD has a conversion webhook, and so a caBundle of its own. */
 const CONVERTED_CRD = 'bgppeers.metallb.io'
 
 export function runWebhooks(context: Context, probes: Probes): Part | undefined {

@@ -40,6 +40,7 @@ export interface ClusterState {
   /** Clarion's namespace. Objects in other namespaces have no effect. */
   readonly namespace: string
   readonly lists: ConfigLists
+  /** The names of the stored objects that cannot be parsed. */
   readonly unreadable: readonly string[]
   readonly networks?: ClusterNetworks | undefined
   /** The Services and their addresses. It is undefined until the watch cache has synced. */
