@@ -6,6 +6,7 @@ interface Life {
   highest: number
   /** A bit mask of the last WINDOW sequence numbers that were received. Bit 0 stands for `highest`. */
   seen: number
+  /** When the last frame of this life was accepted. */
   heardAt: number
 }
 
@@ -48,6 +49,7 @@ export class Lives {
     this.#nonce = nonce
   }
 
+  /** Decides whether to accept the frame. It also records the frame, so a second call takes the same frame for a replay. */
   classify({ kind, node, linkIndex, boot, sequence, nonce }: Heartbeat, now: number): Classification {
     const key = `${node}/${linkIndex}/${boot}`
     const life = this.#lives.get(key)
@@ -81,6 +83,7 @@ export class Lives {
     return challenge.nonce
   }
 
+  /** Whether another life fits into the table. A full table first evicts its silent lives. */
   #hasRoom(now: number): boolean {
     if (this.#lives.size < MAX_LIVES) return true
     for (const [key, { heardAt }] of this.#lives) if (now - heardAt > SILENT_MS) this.#lives.delete(key)

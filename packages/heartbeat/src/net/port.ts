@@ -15,7 +15,10 @@ export type HeartbeatDrop = HeartbeatWireDrop | FrameDrop | 'heartbeat-replayed'
 export interface HeartbeatPort {
   /** Signs the heartbeat, and sends it to the MAC `to` or else to the multicast group. Returns false if the kernel refused the frame. */
   send(heartbeat: Heartbeat, to?: Mac): boolean
-  /** Delivers all frames that wait in the socket. The speaker calls this before it evaluates members, and before it answers a client. */
+  /**
+   * Delivers all frames that wait in the socket. The speaker calls this before it decides whether other speakers are lost, and before it
+   * answers a client.
+   */
   drain(): void
   /** Counts the frames that the kernel has dropped since the last call, because they were not read fast enough. */
   kernelDrops(): number

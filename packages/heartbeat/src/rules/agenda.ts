@@ -9,6 +9,7 @@ import { SETTLE_ROUND_MS } from './timing.ts'
 /** One call of `takeDue` or `takeTurn` yields at most this many addresses. */
 const MAX_PER_TICK = 50
 
+/** A postponed step. `since` is when it was first decided, and `until` is when it is due. */
 interface Wait {
   readonly why: Step['why']
   readonly since: number
@@ -22,7 +23,9 @@ export class Agenda {
   readonly waits = new Map<Ip, Wait>()
   /** The due addresses that clients have recently requested. They are settled first. */
   readonly #urgent = new Set<Ip>()
+  /** All announced addresses. Only the keys are used. */
   readonly #table: ReadonlyMap<Ip, unknown>
+  /** The position of the periodic resync in `#table`. */
   #round: Iterator<Ip> = [].values()
 
   constructor(table: ReadonlyMap<Ip, unknown>) {
@@ -44,6 +47,7 @@ export class Agenda {
     if (this.due.has(address)) this.#urgent.add(address)
   }
 
+  /** Removes and yields the next due addresses. Those whose wait is over become due only once the backlog is empty. */
   *takeDue(now: number): Iterable<Ip> {
     if (this.due.size === 0) for (const [address, { until }] of this.waits) if (until <= now) this.due.add(address)
     for (const address of this.#listDue().take(MAX_PER_TICK)) {

@@ -1,6 +1,9 @@
 /**
  * Finds the addresses of one link for which clients may have cached a wrong MAC: another machine has announced them, or this link has
  * received nothing for a while. It asks for new announcements, and lan/repeats.ts decides whether they are sent.
+ *
+ * We "hold" an address if we own it on this link, and a member is another interface that sends heartbeats there. A silence here is a time
+ * in which no frame arrives, or in which neither a member nor the gateway is heard.
  */
 
 import type { Ip, Mac } from '@clarion/inet'
@@ -53,14 +56,15 @@ export class Announcements {
   }
 
   /**
-   * Records that another MAC has announced an address. If we hold it, we defend it after a short wait, in which a heartbeat may show that
-   * the address has moved. We defend it at once against a member that does not hear us, unless our hold is `Unused`: our announcement could
-   * then overwrite that of the real owner.
+   * Records that another MAC has announced an address. If we hold it, we defend it after a short wait, during which a heartbeat may show
+   * that the address has moved. We defend it at once against a member that does not hear us, unless no client is known to use us for it
+   * (`Unused`, standing.ts): our announcement could then overwrite that of the real owner.
    */
   heard(address: Ip, by: Mac, at: number): void {
     const { holds, members } = this.#link
     const hold = holds.get(address)
     if (hold === undefined) return
+    // The announcing member's heartbeats do not report that ours arrive.
     const isDeaf = members.withMac(by)?.leftOutSince !== undefined
     const isCorrected = isDeaf && standingOf(hold.term) !== 'Unused' && this.#defend(address, { by, at }, at)
     if (!isCorrected) this.#foreignAnnouncements.set(address, { by, at })
@@ -133,8 +137,8 @@ export class Announcements {
   }
 
   /**
-   * Answers another machine's announcement with our own, unless it came from a member that hears us and has sent a heartbeat since: the
-   * terms decide then. Returns false if the rate limit postpones the defence.
+   * Answers another machine's announcement with our own, unless it came from a member that hears us and has sent a heartbeat since: that
+   * heartbeat shows its hold, and settle.ts decides between the two. Returns false if the rate limit postpones the defence.
    */
   #defend(address: Ip, { by, at }: Announced, now: number): boolean {
     const member = this.#link.members.withMac(by)

@@ -1,3 +1,4 @@
+/** The types that the rules of all links share. A link is one interface of this node, and link-rules.ts decides separately for each. */
 import type { Ip } from '@clarion/inet'
 import type { Heartbeat, NodeId } from '../wire/heartbeat.ts'
 import type { AddressCandidates, ElectionOptions, Speaker } from './contest.ts'
@@ -32,6 +33,7 @@ export interface FailoverLink {
   readonly carrier: boolean
   /** The node's own address on the link. Its kernel answers probes for this address, even while the speaker is paused. */
   readonly address?: Ip | undefined
+  /** The link has no IPv6 address at all, so its kernel drops IPv6 packets. */
   readonly lacksIpv6?: boolean
   /** Whether the link can probe a node with this address. */
   readonly canAsk?: (ip: Ip) => boolean
@@ -45,7 +47,9 @@ export interface FailoverLink {
 
 /** The state and callbacks that all links of this node share. */
 export interface Common {
+  /** This speaker's state. failover.ts replaces the object on each update, so read changing fields from here each time. */
   readonly self: Speaker
+  /** The ids that go into each heartbeat: of the cluster, and of this run of the process. */
   readonly heartbeat: Pick<Heartbeat, 'cluster' | 'boot'>
   readonly options: ElectionOptions
   /** The candidates of every announced address. */
@@ -54,10 +58,12 @@ export interface Common {
   readonly byGossip: ReadonlyMap<Ip, ByGossip>
   /** False if this speaker sends no heartbeats. MetalLB's gossip election then decides every address. */
   readonly electsByHeartbeat: boolean
+  /** The queue and the rate limit of this node's ARP and NDP probes. */
   readonly probes: Probes
   /**
-   * Whether any feature in use needs probes for this purpose. Needless probes are avoided, because switches count every ARP frame, also in
-   * a cluster that uses only BGP.
+   * Whether any feature in use needs probes for this purpose: `verdict` to decide whether another node is lost, or `isolation` to decide
+   * whether this node is cut off. Needless probes are avoided, because switches count every ARP frame, also in a cluster that uses only
+   * BGP.
    */
   readonly needsProbes: (purpose: 'verdict' | 'isolation') => boolean
   readonly failbacks: Failbacks

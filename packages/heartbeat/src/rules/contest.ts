@@ -1,4 +1,9 @@
-/** The inputs and results of a contest: the decision which node answers for one address on one link. settle.ts makes the decision. */
+/**
+ * The inputs and results of a contest: the decision which node answers for one address on one link. settle.ts makes the decision.
+ *
+ * A speaker "holds" an address on a link if it is the owner there. Names with `Holder` mean the previous owner. To stand in is to answer
+ * with the MAC of a node whose speaker is absent, so that its connections survive.
+ */
 import type { Ip } from '@clarion/inet'
 import type { NodeId } from '../wire/heartbeat.ts'
 import type { HoldSet } from './holds.ts'
@@ -43,6 +48,7 @@ export interface Speaker {
   readonly revision: bigint
 }
 
+/** Whether two states agree in the flags whose change causes an immediate heartbeat, and new decisions about the speaker's addresses. */
 export const isSameState = (a: Speaker, b: Speaker): boolean =>
   a.ready === b.ready && a.leaving === b.leaving && a.isolated === b.isolated && a.sick === b.sick && a.lacksIpv6 === b.lacksIpv6
 
@@ -58,6 +64,7 @@ export interface LinkView {
   /** Whether the member is alive: its heartbeats arrive here, or another member that hears it (a witness) relays its state. */
   lives(member: LinkMember): boolean
   mayStandInFor(member: LinkMember): boolean
+  /** Returns why our stand-in for the address must end, or undefined if it may go on or there is none. */
   standInEndOf(address: Ip): StandInEnd | undefined
 }
 
@@ -68,7 +75,7 @@ export type TakeCause =
   | 'HolderLeaving'
   | 'HolderUnfit' // The owner is cordoned, NetworkUnavailable, without a route, or no candidate any more.
   | 'HolderUnhealthy' // The owner keeps failing a health check that this node passes.
-  | 'PodsTerminating'
+  | 'PodsTerminating' // The owner has only terminating pods, while another candidate has a ready one.
   | 'WorseLink' // The owner is isolated, lacks IPv6, or is a worse NIC of this node.
   | 'BetterCandidate' // Failback: this node ranks first, and has been stable for long enough.
   | 'FirstByGossip' // MetalLB's gossip election has chosen this node.
@@ -77,10 +84,10 @@ export type TakeCause =
   | StandInEnd
 
 export type StopCause =
-  | 'AnotherHolds'
+  | 'AnotherHolds' // Another speaker holds the address too, and wins.
   | 'SuccessorHeard' // This speaker is leaving, and another machine has announced the address.
   | 'FirstByGossip'
-  | 'NoCandidate'
+  | 'NoCandidate' // This node is no candidate any more, and hears none.
   | 'NotAnnounced' // The address is gone, or is no longer announced on this link.
   | 'CarrierLost'
 
@@ -90,6 +97,16 @@ export type Step = { readonly other: LinkMember | undefined } & (
   | { readonly do: 'stop'; readonly why: StopCause }
 )
 
+/**
+ * What a step waits for (waits.ts):
+ * - BetterCandidates: candidates that rank before this link go first.
+ * - WorseLink: the fault of the owner's link must last.
+ * - Proxy, Route: this node lacks kube-proxy or its CNI agent, or this link lacks the route, so others go first.
+ * - ShortPause: the silent speaker may be back before a stand-in is needed.
+ * - Successor: a node that we do not hear may take the address.
+ * - FormerHolder: the owner from before our loss of the carrier may take the address back.
+ * - Failback: this node has not been stable for long enough.
+ */
 export type WaitReason =
   'BetterCandidates' | 'WorseLink' | 'Proxy' | 'Route' | 'ShortPause' | 'Successor' | 'FormerHolder' | 'Failback'
 

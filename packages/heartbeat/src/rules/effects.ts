@@ -1,3 +1,7 @@
+/**
+ * The output of failover.ts. A link "holds" an address if this node is its owner there, and a member is another interface that sends
+ * heartbeats on the link. A stand-in answers with the MAC of a node whose speaker is absent.
+ */
 import type { Ip, Mac } from '@clarion/inet'
 import type { Heartbeat, NodeId } from '../wire/heartbeat.ts'
 import type { StopCause, TakeCause, WaitReason } from './contest.ts'
@@ -15,6 +19,7 @@ export type HeartbeatEffect =
       readonly from: NodeId | undefined
       /** How long the lost owner had been silent. It is set only for the cause `HolderLost`. */
       readonly silentMs: number | undefined
+      /** What delayed the takeover, for the log. */
       readonly waitedFor: WaitReason | undefined
       /** Another speaker may still answer for the address, so this speaker must probe the LAN before it answers. */
       readonly needsCheck: boolean
@@ -29,6 +34,7 @@ export type HeartbeatEffect =
   | { readonly do: 'defend'; readonly link: number; readonly address: Ip }
   /** Read the link's counter of received frames, which shows whether anything arrives. */
   | { readonly do: 'count-frames'; readonly link: number }
+  /** Send an ARP or NDP probe to the link's default gateway. */
   | { readonly do: 'probe-gateway'; readonly link: number }
   /** Send an ARP or NDP probe to a silent member's kernel. With `isAnonymous`, the sender address is 0.0.0.0. */
   | { readonly do: 'probe-kernel'; readonly link: number; readonly ip: Ip; readonly mac: Mac; readonly isAnonymous: boolean }

@@ -17,6 +17,7 @@ export class Failbacks {
   unhealthyAt = LONG_AGO
   #batch = { at: LONG_AGO, count: 0 }
 
+  /** Starts or ends the address's time in `candidateSince`. A time that is already running is kept. */
   noteCandidate(address: Ip, isCandidate: boolean, now: number): void {
     if (!isCandidate) this.candidateSince.delete(address)
     else if (!this.candidateSince.has(address)) this.candidateSince.set(address, now)

@@ -1,10 +1,14 @@
-/** Probes the default gateway of one link by ARP or NDP. An answer shows that this node is on the clients' side of any network split. */
+/**
+ * Probes the default gateway of one link by ARP or NDP. An answer shows that this node is on the clients' side of any network split.
+ *
+ * reception.ts decides when to probe, and side.ts draws the conclusions. Every probe needs room in the link's ARP budget (lan/probes.ts).
+ */
 import type { Common } from './common.ts'
 import { CHECK_GATEWAY_EVERY_MS, LONG_AGO, PROBE_GATEWAY_EVERY_INTERVALS, unhurried } from './timing.ts'
 
 /** The gateway is steady after this many answers in a row. A link that loses nine of ten frames gets there once in a thousand tries. */
 const STEADY_ANSWERS = 3
-/** After this many unanswered probes, further probes are sent at the slow pace. */
+/** After this many unanswered probes, further probes are sent only every PROBE_GATEWAY_EVERY_INTERVALS. */
 const MAX_URGENT = 3
 
 interface GatewayLink {
@@ -23,7 +27,9 @@ export class Gateway {
   readonly #common: Common
   readonly #link: GatewayLink
   #probedAt = LONG_AGO
+  /** When the next routine `check` is due. It is undefined before the first call. */
   #checkAt: number | undefined
+  /** How many calls of `probe` have sent a frame since the last answer. Routine checks and extra probes do not count. */
   #unanswered = 0
   #answersInRow = 0
 
@@ -58,8 +64,9 @@ export class Gateway {
   }
 
   /**
-   * Sends an extra probe just before a member is presumed lost. Our switch port may have opened since the last probe, while the member's
-   * port is still blocked. Only the gateway can then show that clients would hear our takeover.
+   * Sends an extra probe just before another speaker (a member) is declared lost only because its deadline has passed. Our switch port may
+   * have opened since the last probe, while the member's port is still blocked. Only the gateway can then show that clients would hear our
+   * takeover.
    */
   probeBeforeVerdict(now: number): void {
     if (this.isReliable && now > this.#probedAt && this.#send(now)) this.#probedAt = now
@@ -80,6 +87,7 @@ export class Gateway {
   }
 
   #forgetProbes(now: number): void {
+    // One open probe is normal, because its answer is just arriving or still on its way.
     if (this.#unanswered > 1) this.lossEndedAt = now
     this.#unanswered = 0
     this.unansweredSince = Number.POSITIVE_INFINITY

@@ -17,6 +17,7 @@ interface GossipRuleOptions extends Pick<Common, 'table' | 'electsByHeartbeat'> 
 export class GossipRule {
   /** The owner of each address that this election decides. Addresses that heartbeats decide have no entry. */
   readonly owners = new Map<Ip, ByGossip>()
+  /** Gossip's view of the nodes. Until `setMembers` is called, no node is alive. */
   members: GossipMembers = { isAlive: () => false }
   readonly #options: GossipRuleOptions
   /** The nodes whose heartbeats were heard. This set is used only if no gossip metadata says which speakers send heartbeats. */
@@ -34,10 +35,11 @@ export class GossipRule {
   }
 
   /**
-   * Records whether the sender is leaving, and returns true if that has changed. Heartbeats that follow its leave in gossip do not count.
+   * Records whether the sender is leaving, and returns true if that has changed. A leaving node is skipped in the election. It is forgotten
+   * here once gossip no longer lists it as alive, even if more of its heartbeats arrive.
    */
   noteLeaving({ kind, node, leaving }: Heartbeat): boolean {
-    if (kind === 'list') return false // A piece of a list may have the flags of another member.
+    if (kind === 'list') return false // A `list` frame may relay the flags of another speaker.
     const isLeaving = leaving && node !== this.#options.self && this.members.isAlive(node)
     if (isLeaving === this.#leaving.has(node)) return false
     if (isLeaving) this.#leaving.add(node)

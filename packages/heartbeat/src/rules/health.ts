@@ -21,11 +21,14 @@ import {
 
 /** A health check. It is named after its failure, such as `ForwardingOff`. */
 export type Check = keyof typeof CHECK_BITS
+/** The component that has not been ready since the node booted. */
 type BootWait = 'WaitsForCNIAgent' | 'WaitsForProxy'
 
 /** A health problem of this node, and its consequence. Only `RanksLast` moves addresses. */
 export interface HealthVerdict {
+  /** `OtherFamilyOff` is reported as `ForwardingOff`. */
   readonly reason: Exclude<Check, 'OtherFamilyOff'> | BootWait | 'Isolated'
+  /** `NoBetterNode`: the addresses stay because no healthier node is heard. `ReportOnly`: this problem moves none, or not yet. */
   readonly effect: 'RanksLast' | 'NoBetterNode' | 'ReportOnly'
 }
 
@@ -62,6 +65,7 @@ const sumBits = (rows: typeof CHECKS): number => rows.reduce((bits, { check }) =
 
 type NodeChecks = Pick<Heartbeat, 'passes'>
 
+/** Adds up the weights of the checks that pass. `passes` is a mask of CHECK_BITS. */
 const healthScore = (passes: number): number =>
   CHECKS.reduce((sum, { check, weight }) => (passes & CHECK_BITS[check] ? sum + weight : sum), 0)
 
@@ -133,9 +137,13 @@ export class Health {
     }
   }
 
+  /** Whether a node with the mask `passes` passes this check, and is healthier than this node overall. */
   #isBetterIn = (check: Check, passes: number): boolean => (passes & CHECK_BITS[check]) !== 0 && isHealthier({ passes }, this)
 
-  /** Returns true once, when this node has stopped being worse than other nodes. The caller then starts the failback delay. */
+  /**
+   * Returns true once, when this node has stopped being worse than other nodes. It compares with its own last call, so it must have only
+   * one caller. The caller then starts the failback delay.
+   */
   hasCaughtUp(now: number): boolean {
     const wasWorse = this.#wasWorse
     this.#wasWorse = this.#movesWhenUnhealthy && this.#failures.values().some((failure) => activeWorsePeriod(failure, now))

@@ -1,4 +1,9 @@
-/** Reads from a member's heartbeats and lists which addresses it holds, and passes each change to the rules that depend on it. */
+/**
+ * Reads from a member's heartbeats and lists which addresses it holds, and passes each change to the rules that depend on it.
+ *
+ * A member is another interface that sends heartbeats on this link, and it "holds" the addresses that it owns there. A heartbeat also lists
+ * the holds that have just ended, as `stopped`. link-rules.ts passes the frames in.
+ */
 
 import type { Ip } from '@clarion/inet'
 import type { Heartbeat, MemberReport } from '../wire/heartbeat.ts'
@@ -38,10 +43,12 @@ export class HoldReader {
     this.#deps = deps
   }
 
+  /** Applies a regular heartbeat. `at` is the time at which the kernel received it. */
   readBeat(member: LinkMember, beat: Heartbeat, at: number, now: number): void {
     const { common, waits, standIns } = this.#deps
     const knewAllHolds = member.heardSince < at && member.holds.differsSince === undefined
     const { changed, stopped } = member.holds.take(beat, at)
+    // Otherwise a hold that is new to us may be old. This must precede `#learn`, because `#isNewHold` reads the previous owners.
     if (knewAllHolds) {
       for (const address of changed) if (this.#isNewHold(address, member)) waits.noteNew(address, at)
     }
@@ -69,8 +76,9 @@ export class HoldReader {
   }
 
   /**
-   * Announces an address again after another owner has stopped, because clients may have heard that owner last. If our hold is `Unused` or
-   * we are still listening, the announcement is delayed, since we may hear of a third owner next.
+   * Announces an address again after another owner has stopped, because clients may have heard that owner last. If no client is known to
+   * use us (`Unused`), or we are still listening after an interruption of our own, the announcement is delayed, since we may hear of a
+   * third owner next.
    */
   #announceAsWinner(address: Ip, now: number): void {
     const isUnused = standingOf(this.#link.holds.get(address)?.term ?? 0) === 'Unused'
@@ -102,6 +110,7 @@ export class HoldReader {
     else this.#deps.outbox.queueList(member.mac)
   }
 
+  /** Updates the index of owners for the member's changed holds, and has those addresses decided again. */
   #learn(member: LinkMember, changed: Iterable<Ip>): void {
     for (const address of changed) {
       this.#deps.linkOwners.update(member, address)

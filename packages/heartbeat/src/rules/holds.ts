@@ -6,11 +6,13 @@
  *
  * An owner declines an address to ask the others to take it. It does so if it is no candidate any more, if it hears a candidate that the
  * operator prefers, or if its NIC lacks the route and does not hear the NIC that has it.
+ *
+ * Each hold has a term: a number that decides between two owners of one address. The higher one wins (standing.ts).
  */
 import type { Ip } from '@clarion/inet'
 import type { Heartbeat, Hold } from '../wire/heartbeat.ts'
 
-/** One heartbeat lists at most this many holds. */
+/** One heartbeat lists at most this many holds. It must not exceed MAX_HOLDS of wire/codec.ts. */
 export const MAX_LISTED_HOLDS = 40
 /** Each change is repeated in this many heartbeats. */
 const SENDS_PER_CHANGE = 3
@@ -21,6 +23,7 @@ export type HoldState = Pick<Hold, 'term' | 'declined' | 'standsInFor'>
 /** Addresses with their terms, and a digest that does not depend on their order. */
 export class HoldSet {
   readonly #holds = new Map<Ip, HoldState>()
+  /** The XOR of the hashes of all holds. XOR with the same hash again takes a hold out. */
   #digest = 0
 
   get size(): number {
@@ -61,7 +64,7 @@ export class HoldSet {
   }
 }
 
-/** Hashes one hold for the digest, with 32-bit FNV-1a. */
+/** Hashes one hold for the digest, with 32-bit FNV-1a. All releases must compute the same value, because speakers compare their digests. */
 function hash(address: Ip, { term, declined }: HoldState): number {
   const text = `${address} ${term} ${declined}`
   let h = 0x811c9dc5
@@ -85,6 +88,7 @@ export class OwnHolds extends HoldSet {
     return true
   }
 
+  /** Ends the hold. Heartbeats may list it as `stopped` until the time `until`. */
   stop(address: Ip, until: number): void {
     const held = this.get(address)
     if (held === undefined) return
@@ -98,6 +102,7 @@ export class OwnHolds extends HoldSet {
     return this.#unsent > 0
   }
 
+  /** Whether the last change of the address has not been in any heartbeat yet. */
   isUnsent = (address: Ip): boolean => this.#changes.get(address) === SENDS_PER_CHANGE
 
   /** Returns the holds for the next multicast heartbeat, and counts them as sent: all holds if they fit, and otherwise the changes. */
@@ -126,6 +131,7 @@ export class OwnHolds extends HoldSet {
     this.#changes.set(address, SENDS_PER_CHANGE)
   }
 
+  /** Returns the changes at the front of the queue. Each moves to its end, until it was sent SENDS_PER_CHANGE times. */
   #takeChanges(): readonly Hold[] {
     const addresses = [...this.#changes.keys().take(MAX_LISTED_HOLDS)]
     for (const address of addresses) {

@@ -4,6 +4,8 @@
  * so every member is timed by the interval of its own link.
  *
  * Heartbeats run on links that an advertisement selects, and on those of the gossip address and of BGP sessions.
+ *
+ * A link's members are the other interfaces whose heartbeats arrive there. A link without any is called lonely.
  */
 import { BOND_GAP_INTERVALS, INTERVAL_STEP_MS, LONGEST_BOND_INTERVAL_MS } from './timing.ts'
 
@@ -32,6 +34,7 @@ export interface Interval {
   readonly sendsEveryMs: number
 }
 
+/** A link whose interval is longer than the configured one, and the reason. */
 export interface SlowLink extends Pick<Interval, 'ms' | 'why'> {
   readonly link: number
 }
@@ -48,6 +51,7 @@ export function chooseIntervals(profileMs: number, links: readonly LinkLoad[]): 
       (sum, link) => sum + (link.hasClients === hasClients && link.members > 0 ? link.members + MEMBERS_PER_LINK : 0),
       0,
     )
+  // Only further links cost MEMBERS_PER_LINK, so that amount is taken off again for the first one.
   const clientLoad = Math.max(0, loadOf(true) - MEMBERS_PER_LINK)
   const clientLinksMs = paced(profileMs, clientLoad)
   const budgetLeft = Math.max(MIN_LEFT, MAX_HEARD - (clientLoad * 1_000) / clientLinksMs)

@@ -5,6 +5,8 @@
  *
  * While a speaker doubts its own gossip contact (contact.ts of the speaker), its heartbeats do not say that it gossips. So a fault that
  * stops gossip on all nodes isolates none of them.
+ *
+ * An isolated node ranks behind the others (ranking.ts). A member is another interface whose heartbeats arrive on one of our links.
  */
 import type { NodeId } from '../wire/heartbeat.ts'
 import type { GossipMembers } from './common.ts'
@@ -24,6 +26,7 @@ export function isIsolated(context: IsolationContext, now: number): boolean {
   const { gossip, nodeLink } = context
   if (nodeLink?.hasCarrier === false) return true
   const isCutOff = nodeLink === undefined ? gossip.isCutOff?.() === true : nodeLink.reception.isIsland(now)
+  // The node link is cut off. That isolates us only if some other node is still heard, because all others may be dead.
   if (isCutOff) return listStaying(context, now).length > 0
   if (gossip.isAlone?.() !== true) return false
   // Gossip reaches nobody. The fault is ours if it has had time to meet a node that we hear, and still works there. Without heartbeats

@@ -8,6 +8,9 @@
  *
  * Each answer counts against the switch's ARP limit for the silent node's port. So all speakers share one pace: the one that got the last
  * answer reports it in a heartbeat and sends the next probe, and the others probe only if that report is late.
+ *
+ * A member is another interface that sends heartbeats on this link. A stand-in answers clients with the absent node's MAC (stand-ins.ts).
+ * This file only updates `member.kernel`, from which verdict.ts decides whether the member is lost.
  */
 
 import type { Ip, Mac } from '@clarion/inet'
@@ -26,6 +29,7 @@ import type { OwnLink } from './verdict.ts'
 
 /** This many members probe a silent one. Their heartbeats report the answers, so the other members need not probe. */
 const PROBERS = 3
+/** A kernel gets no further probe after this many in a row without an answer. */
 const MAX_UNANSWERED = 5
 /** Kernels that are silent at the same time share this many probes, which leaves room in the budget for probes of the gateway. */
 const SHARED_PROBES = 8
@@ -73,6 +77,7 @@ export class Kernels {
    */
   hearReports({ node: reporter, reports }: Heartbeat, at: number): void {
     for (const { node, linkIndex, ageMs, arrives, suspect } of reports) {
+      // A report without flags says that the member's kernel answered `ageMs` ago.
       const isKernelReport = !arrives && !suspect
       if (!isKernelReport) continue
       const kernel = this.#link.members.of(node).find((member) => member.linkIndex === linkIndex)?.kernel
@@ -128,6 +133,7 @@ export class Kernels {
     return before.size
   }
 
+  /** Returns the kernel's new state, which the caller stores. It also forgets unanswered probes that are out of date. */
   #updateState(member: LinkMember, now: number): 'probed' | 'answers' | 'gone' {
     const { kernel } = member
     const probesAreStale = kernel.probedAt < Math.max(aliveAt(member), this.#link.reception.listeningSince)
@@ -151,6 +157,7 @@ export class Kernels {
     const { node, kernel, intervalMs } = member
     const before = this.#countEarlierProbers(node, now)
     const isOurTurn = kernel.answeredAt > aliveAt(member) ? !kernel.isReported : before < PROBERS
+    // The factor, between 1 and 2, staggers the waiting speakers in the order of their turns.
     return isOurTurn ? 0 : AWAIT_KERNEL_REPORT_INTERVALS * unhurried(intervalMs) * (1 + before / this.#link.members.size)
   }
 

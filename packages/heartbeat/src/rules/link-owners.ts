@@ -1,4 +1,10 @@
-/** An index of one link: which members hold each address (including silent and lost members), and the highest term heard for it. */
+/**
+ * An index of one link: which members hold each address (including silent and lost members), and the highest term heard for it.
+ *
+ * A member is another interface that sends heartbeats on the link, and it "holds" the addresses that it owns there. A term is the number
+ * that decides between two owners (standing.ts). Our own holds are not in the index, but `terms` covers them too. Each change of a member's
+ * holds must be followed by `update`.
+ */
 import type { Ip } from '@clarion/inet'
 import type { LinkMember } from './member.ts'
 import { HighestTerms } from './standing.ts'

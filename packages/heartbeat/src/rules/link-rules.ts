@@ -2,7 +2,17 @@
  * The failover rules of one link of this node. This class connects the parts: members.ts tracks the other speakers, reception.ts our own
  * link, settle.ts decides about each address, waits.ts says when, and outbox.ts sends the heartbeats.
  *
- * An event about a member costs time only for the addresses of that member. docs/design/failover.md defines the terms.
+ * An event about a member costs time only for the addresses of that member. These words are used here (docs/design/failover.md has the
+ * design):
+ *
+ * - A member is another interface whose heartbeats arrive on this link. Its verdict says whether it is lost. A witness is a member that
+ *   reports on another one.
+ * - The owner of an address on this link "holds" it. Each hold has a term, and between two owners the higher term wins (standing.ts). Term
+ *   0 is `Unused`: no client is known to use that owner. Term 1 is `Doubted`, and higher ones are `Confirmed`.
+ * - The link's `reach` says whether clients probably reach it. `Away` means that it has been cut off for 2 s.
+ * - A stand-in answers with the MAC of a node whose speaker is absent, so that connections stay there.
+ * - A rival is a speaker that answers although we do not hear its heartbeats. `silenceOn` says why we deliberately do not answer for a held
+ *   address, such as a running check for rivals.
  */
 
 import type { Ip, Mac } from '@clarion/inet'
@@ -71,8 +81,11 @@ export class LinkRules implements LinkView {
   #isJustBack = false
   /** When a loss of the carrier last interrupted a check for rivals (lan/rivals.ts). */
   #checkCutAt = LONG_AGO
+  /** The first tick at which this speaker was ready, or undefined while it is not. */
   #readySince: number | undefined
+  /** The time of the last tick. */
   #tickAt = LONG_AGO
+  /** The time of the last event or tick, for methods that get no time. Only `#noticePause` sets it. */
   #now = 0
 
   constructor(index: number, interval: Interval, common: Common, standIns: StandIns) {
@@ -205,7 +218,8 @@ export class LinkRules implements LinkView {
   /**
    * Returns how long the answer to a client's request must wait. It waits only after a blind takeover, which is one that this node made
    * while it may have been cut off. The request may be the first frame after the cut, and the real owner is then heard within an interval.
-   * The price is that a true last survivor on a quiet LAN answers that one request 0.35 s late.
+   * The price is that a true last survivor on a quiet LAN answers that one request 0.35 s late. Before it computes a wait, this method
+   * records the request as an arrived frame, which may restart the listening (reception.ts).
    */
   delayAnswer(address: Ip, now: number): number {
     const hold = this.holds.get(address)
@@ -248,6 +262,7 @@ export class LinkRules implements LinkView {
     else this.#agenda.due.add(address)
   }
 
+  /** Like `markDirty`, but always leaves the decision to a tick. */
   markDirtySoon(addresses: Iterable<Ip>): void {
     for (const address of addresses) this.#agenda.due.add(address)
   }
@@ -415,8 +430,9 @@ export class LinkRules implements LinkView {
   }
 
   /**
-   * Whether the link is `Away` and no living member holds the address any more. A move between two nodes that are cut off together needs a
-   * high term. Once the previous owner has stopped, that term must fall, or it would later beat the owner on the clients' side.
+   * Whether the link is `Away` and no living member holds the address any more, so that our term must be lowered. Take two nodes that are
+   * cut off together, and move an address between them. The new owner needs a high term to make the old one stop. If it kept that term, it
+   * would win when the cut ends, against the owner that the clients have used meanwhile.
    */
   #isSettledAway(address: Ip): boolean {
     return this.#state?.reach === 'Away' && ![...this.#linkOwners.of(address)].some(this.lives)
@@ -427,6 +443,7 @@ export class LinkRules implements LinkView {
     const { address } = contest.entry
     const since = this.#agenda.waitsSince(address, step.why) ?? this.#now
     const { at, because } = this.#waits.earliestStep(contest, step, since, this.#now)
+    // A failback that is not due yet is left to the periodic resync.
     if (at === Infinity) this.#agenda.waits.delete(address)
     else if (this.#now < at) this.#agenda.waits.set(address, { why: step.why, since, until: at })
     else if (step.do === 'take') this.#take(contest, step.why, step.other, because)
@@ -495,6 +512,7 @@ export class LinkRules implements LinkView {
     return this.#waits.formerLinkOwnerOf(address) === self.node ? 'RetakenBlind' : 'TakenBlind'
   }
 
+  /** Gives up our hold. Heartbeats list it as stopped for a while, and the address is queued in case it is vacant now. */
   #stop(address: Ip, why: StopCause, to: NodeId | undefined): void {
     this.holds.stop(address, this.#now + SILENT_AFTER_INTERVALS * this.intervalMs)
     this.#agenda.waits.delete(address)
@@ -519,6 +537,7 @@ export class LinkRules implements LinkView {
     if (verdict !== 'lost') this.announcements.announceAll(this.#now) // Clients on the member's side may have cached another MAC.
   }
 
+  /** Decides the member's addresses again, beginning with those that clients have recently requested. */
   #markHoldsDirty(member: LinkMember): void {
     for (const address of this.requested.first(member.holds.addresses())) {
       this.markDirty(address)

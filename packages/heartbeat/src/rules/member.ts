@@ -6,6 +6,9 @@
  *
  *     arrivesSince        heardSince         leftOutSince = aliveAt      frameAt           the verdict `Lost`
  *     first heartbeat     it reports ours    it stops reporting ours     last heartbeat    lostSince = aliveAt
+ *
+ * A member "holds" the addresses that it owns on this link. A witness is another member that reports on this one. members.ts keeps these
+ * records, and verdict.ts decides from them whether a member is lost.
  */
 
 import type { Ip, Mac } from '@clarion/inet'
@@ -23,7 +26,10 @@ import {
   VERDICT_EXPECTED_INTERVALS,
 } from './timing.ts'
 
-/** One heartbeat reports on at most this many members. A full heartbeat says nothing about the members that it omits. */
+/**
+ * One heartbeat reports on at most this many members. A full heartbeat says nothing about the members that it omits. It must equal
+ * MAX_REPORTS of wire/codec.ts.
+ */
 export const MAX_REPORTED = 32
 
 /**
@@ -42,6 +48,7 @@ export interface Kernel {
   answeredAt: number
   /** Whether it was another speaker that got the last answer and reported it. That speaker then sends the next probe. */
   isReported: boolean
+  /** How many probes were sent since the last answer. */
   unanswered: number
 }
 
@@ -61,6 +68,7 @@ export type Verdict =
 
 export interface LinkMember {
   readonly node: NodeId
+  /** The index of the member's interface on its own node. */
   readonly linkIndex: number
   mac: Mac
   boot: BootId
@@ -120,6 +128,7 @@ export function nextCheckAt(member: LinkMember, now: number, asksFrom: number): 
   if (verdict === 'Lost') return Number.POSITIVE_INFINITY
   if (verdict !== 'Heard') {
     const isVerdictImminent = verdict === 'AwaitsAnswer' || now - frameAt < VERDICT_EXPECTED_INTERVALS * intervalMs
+    // The verdict of a silent member is polled: 20 times in an interval while it is about to change, and otherwise 4 times.
     return now + intervalMs / (isVerdictImminent ? 20 : 4)
   }
   const askAt = Math.max(frameAt + OVERDUE_AFTER_INTERVALS * intervalMs, askedAt + REQUEST_EVERY_INTERVALS * intervalMs, asksFrom)
@@ -145,9 +154,11 @@ export const hasDeadKernel = (member: LinkMember): boolean =>
 export const hasLivingKernel = (member: LinkMember): boolean =>
   member.kernel.answeredAt > aliveAt(member) && member.kernel.unanswered < MIN_UNANSWERED
 
+/** Returns when the last answer of the member's kernel is too old to count as a sign of life. */
 export const kernelSilentAt = ({ kernel, intervalMs }: LinkMember): number =>
   kernel.answeredAt + SILENT_AFTER_INTERVALS * unhurried(intervalMs)
 
+/** Returns what the heartbeat's sender reports about the given member, if anything. */
 export function reportOf(
   { reports }: Heartbeat,
   { node, linkIndex }: Pick<LinkMember, 'node' | 'linkIndex'>,
@@ -155,6 +166,7 @@ export function reportOf(
   return reports.find((report) => report.node === node && report.linkIndex === linkIndex)
 }
 
+/** Whether the heartbeat has no room for more reports, so that a missing report proves nothing. */
 export const isFull = ({ reports }: Heartbeat): boolean => reports.length >= MAX_REPORTED
 
 /** Applies a heartbeat to its member, which is created if it is not `known`. The verdict is left to the caller. */

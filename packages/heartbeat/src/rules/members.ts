@@ -8,6 +8,10 @@
  *   kernel received them.
  * - A new speaker becomes a member only after it has echoed a nonce (net/lives.ts). But if its heartbeat has waited in our socket for 2 s,
  *   we were paused, and its holds end ours at once.
+ *
+ * A member is another interface whose heartbeats arrive on this link, and its verdict says whether it is lost. It "holds" the addresses
+ * that it owns there, and sends their full "list" on request. Its grace is the time for which it keeps them while only its kernel answers.
+ * A witness is a member that hears another one, and can "relay" that one's holds to us.
  */
 
 import type { Ip, Mac } from '@clarion/inet'
@@ -59,6 +63,7 @@ export class Members {
   readonly #self: { readonly node: NodeId; readonly linkIndex: number }
   readonly #members = new Set<LinkMember>()
   readonly #byNode = new Map<NodeId, LinkMember[]>()
+  /** The members of other nodes, by the node's own address on this link. */
   readonly #byAddress = new Map<Ip, LinkMember>()
   /** The time of the last heartbeat of another node. */
   heardAt = Number.NEGATIVE_INFINITY
@@ -77,6 +82,7 @@ export class Members {
   all(): Iterable<LinkMember> {
     return this.#members.values()
   }
+  /** Returns the node's members: one for each of its NICs on this LAN. */
   of(node: NodeId): readonly LinkMember[] {
     return this.#byNode.get(node) ?? []
   }
@@ -107,8 +113,8 @@ export class Members {
   /**
    * Applies a received frame, and returns its member with any change of verdict. Returns undefined if there are too many members.
    *
-   * Only a multicast heartbeat counts as a sign of life. Unicast requests pass a multicast filter while their answers do not, so counting
-   * them would make members flap between lost and back.
+   * Only a multicast heartbeat counts as a sign of life. A member's unicast requests pass a switch that filters multicast, while its
+   * heartbeats do not, so counting the requests would make members flap between lost and back.
    */
   heard(
     beat: Heartbeat,
@@ -156,12 +162,16 @@ export class Members {
   /** Restarts the deadlines of silent members after an interruption of this speaker, which may have been the cause of their silence. */
   restartDeadlines(now: number): void {
     for (const member of this.#members.values()) {
+      // Deadlines restart once for each silence, and again for a member that was declared lost without evidence.
       if (member.isPresumedLost || member.awaitedSince <= aliveAt(member)) member.awaitedSince = now
       if (member.isPresumedLost) Object.assign(member, { verdict: 'Unjudged', isPresumedLost: false })
     }
   }
 
-  /** Whether a member may have better holds than we know of: it was presumed lost and is being evaluated again, or its list is missing. */
+  /**
+   * Whether a member may have better holds than we know of: it was declared lost without evidence and is being evaluated again, or its list
+   * is missing.
+   */
   mayHideHolds(now: number): boolean {
     const needsNewVerdict = ({ verdict, lostSince }: LinkMember) =>
       lostSince !== undefined && verdict !== 'Lost' && verdict !== 'Vouched'
@@ -221,7 +231,7 @@ export class Members {
 
   /**
    * Returns the reports for our next heartbeat: overdue members first, then the others in turn. A member in its grace whose kernel answers
-   * is reported as heard with age 0, so that speakers that do not probe it keep waiting too.
+   * is reported as heard with age 0, so that speakers that do not probe it keep waiting too. Each call advances the turn.
    */
   reports(now: number): readonly MemberReport[] {
     const silent: MemberReport[] = []
@@ -273,6 +283,7 @@ export class Members {
     // The member does not hear us because our NIC has stalled, which must not use up its grace.
     if (verdict === 'MissesUs') member.awaitedSince = Math.max(member.awaitedSince, member.frameAt)
     if (verdict === member.verdict) return undefined
+    // `Lost` after `AwaitsAnswer` follows a deadline and a last request, so it counts as only presumed.
     member.isPresumedLost = verdict === 'Lost' && member.verdict === 'AwaitsAnswer'
     member.verdict = verdict
     const isNew = verdict === 'Lost' && member.lostSince === undefined

@@ -1,4 +1,9 @@
-/** Sends the heartbeats of one link: the regular ones, extra ones after a change, and full lists of holds in pieces. */
+/**
+ * Sends the heartbeats of one link: the regular ones, extra ones after a change, and full lists of holds in pieces.
+ *
+ * A "hold" says that a speaker owns an address on this link, and a member is another interface that sends heartbeats there. A heartbeat has
+ * room for only MAX_LISTED_HOLDS holds, so a member that has missed a change requests the full list. Frames leave as `send` effects.
+ */
 
 import type { Ip, Mac } from '@clarion/inet'
 import type { Heartbeat, HeartbeatKind } from '../wire/heartbeat.ts'
@@ -40,7 +45,9 @@ export class Outbox {
   readonly #common: Common
   readonly #link: SendingLink
   readonly #lists: PendingList[] = []
+  /** When the last multicast heartbeat was sent. */
   #beatAt = LONG_AGO
+  /** The end of the pause after a full burst. It does not delay the regular heartbeat. */
   #pausedUntil = LONG_AGO
   /** Whether a heartbeat is due at once, because a member has asked for a sign of life or this speaker's state has changed. */
   isBeatDue = false
@@ -65,6 +72,7 @@ export class Outbox {
     if (lateMs >= BEAT_LATE_INTERVALS * this.#link.intervalMs) this.#beat(now)
   }
 
+  /** Sends what is due: requests for lists, the heartbeat, and then one burst of further changes and pieces of lists. */
   tick(now: number): void {
     const { holds, members } = this.#link
     this.#requestLists(now)
@@ -109,6 +117,7 @@ export class Outbox {
     this.isBeatDue = false
   }
 
+  /** Sends the next piece of the oldest queued list. Holds that have ended since the list was queued are left out. */
   #sendPiece(now: number): void {
     const [list] = this.#lists
     if (list === undefined) return

@@ -6,6 +6,9 @@
  * count only while each speaker with heartbeats has `KNOWS_TERMINATING` in its gossip metadata.
  *
  * Among the NICs of one node, the one with the route to the address comes first, then one in its subnet, then one with any address.
+ *
+ * settle.ts compares the tiers, and waits.ts turns them into delays. `me` is this speaker, and `link.heardOf(node)` returns the node's
+ * living interfaces on this link, each with its last heartbeat (`beat`).
  */
 import { familyOf } from '@clarion/inet'
 import type { NodeId } from '../wire/heartbeat.ts'
@@ -52,7 +55,7 @@ export function isWanted(contest: Contest, node: NodeId): boolean {
 }
 
 // The penalties that add up to a tier. A node without a health port may still forward, so SICK weighs less than the states that
-// are known to break traffic.
+// are known to break traffic. Each is a power of two, and so outweighs all smaller ones together.
 export const CORDONED = 1
 const SICK = 2
 const UNAVAILABLE = 4
@@ -88,6 +91,7 @@ export function betterCandidatesMs(contest: Contest, candidates: readonly NodeId
   let ms = 0
   let isAfterMe = false
   for (const node of candidates) {
+    // No later candidate can beat the best tier.
     if (isAfterMe && myTier === 0) break
     for (const { beat, linkIndex, intervalMs } of link.heardOf(node)) {
       const tier = tierOf(contest, beat)
@@ -105,6 +109,7 @@ function isBetterLink(contest: Contest, other: number): boolean {
   return entry.links.has(other) && (compareLinks(contest, other, link.index) || other - link.index) < 0
 }
 
+/** Compares two links of this node for the address. The result is negative if `a` is better, and 0 if they rank alike. */
 export function compareLinks({ entry, options: { rankLink } }: Contest, a: number, b: number): number {
   return rankLink === undefined ? 0 : rankLink(a, entry.address) - rankLink(b, entry.address)
 }

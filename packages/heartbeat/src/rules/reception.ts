@@ -10,6 +10,10 @@
  *
  * A takeover is always announced once. The announcement is repeated only while the link is `Open` and frames arrive. Otherwise a node that
  * took addresses while cut off would mislead the clients at the moment when its cut ends.
+ *
+ * A member is another interface whose heartbeats arrive on this link, and a verdict says whether it is lost. A hold says that a speaker
+ * owns an address there. A "silence" here is a gap in the received frames. The link is "mute" if it receives but cannot send. link-rules.ts
+ * reports the events, and calls `countNodes` and then `tick` in each of its ticks.
  */
 import type { Announcements } from './announcements.ts'
 import type { Common, FailoverLink } from './common.ts'
@@ -32,6 +36,7 @@ import {
 } from './timing.ts'
 import type { OwnLink } from './verdict.ts'
 
+/** A working link receives something within this time: 5 intervals until the next probe of the gateway, plus 3.5 for an answer. */
 const UNANSWERED_INTERVALS = PROBE_GATEWAY_EVERY_INTERVALS + SILENT_AFTER_INTERVALS
 
 export interface LinkState {
@@ -53,8 +58,10 @@ interface ReceivingLink {
 }
 
 export class Reception implements OwnLink {
+  /** When the last frame of any kind arrived. */
   arrivedAt = LONG_AGO
   carrierSince = LONG_AGO
+  /** When the link was last found to be mute. */
   muteAt = LONG_AGO
   readonly side: Side
   readonly #gateway: Gateway
@@ -102,6 +109,7 @@ export class Reception implements OwnLink {
     return Math.min(resumedAt, Math.max(since + this.#doubtMs - this.#listeningMs, resumedAt - listenedMs))
   }
 
+  /** When the listening ends. While no frame has followed a new carrier it lasts longer, because the port may still be blocked. */
   get listeningUntil(): number {
     const listenedAt = this.listeningSince + this.#listeningMs
     if (this.#blockedSince === undefined) return listenedAt
@@ -214,7 +222,10 @@ export class Reception implements OwnLink {
 
   // Time
 
-  /** Updates which side of a network split we are on, and whether we are mute. It must run before the verdicts of the same tick. */
+  /**
+   * Counts the silent nodes, to update which side of a network split we are on, and records whether this link has stopped sending. The
+   * verdicts on members read both results, so this must run before them in each tick.
+   */
   countNodes(now: number): void {
     const { members, facts, intervalMs } = this.#link
     this.side.update(members.byOtherNode(), facts.hasGateway === true, intervalMs, now)
@@ -222,8 +233,9 @@ export class Reception implements OwnLink {
   }
 
   /**
-   * Whether this link is mute: it receives but cannot send. That is assumed if no node that we receive reports us, and no probe has been
-   * answered since. Those nodes could also all be deaf, so one of them must hear another, or the gateway must have answered lately.
+   * Whether this link is mute: it receives but cannot send. That is assumed if the heartbeats that we receive have all stopped reporting
+   * ours, and no probe has been answered since. Their senders could instead all be unable to receive, so one of them must hear another, or
+   * the gateway must have answered lately.
    */
   #isMute(now: number): boolean {
     const answeredAt = Math.max(this.#gateway.answeredAt, this.#kernelAnsweredAt)
@@ -260,6 +272,7 @@ export class Reception implements OwnLink {
     if (this.#link.facts.hasGateway === true && this.#common.needsProbes('verdict')) this.#probeGateway(others, hearsNobody, now)
   }
 
+  /** Updates the two times from which `stateAt` derives `reach`. */
   #noteReach(now: number): void {
     const { facts, intervalMs } = this.#link
     // Without a gateway, only the receive counter shows frames, and it is read with this delay.
@@ -268,7 +281,7 @@ export class Reception implements OwnLink {
     if (!this.isCutOff(now)) this.#workedAt = now
   }
 
-  /** Keeps the previous pace while all expected members are overdue. */
+  /** Updates `#paceMs` from the members that are not lost. It keeps its value while all of them are overdue. */
   #updatePace(expected: readonly LinkMember[]): void {
     const intervals = expected.filter((member) => !isOverdue(member, this.arrivedAt)).map(({ intervalMs }) => intervalMs)
     if (intervals.length > 0) this.#paceMs = Math.min(...intervals)
@@ -354,8 +367,10 @@ export class Reception implements OwnLink {
   }
 }
 
+/** Whether the member's kernel is not known to answer. One open probe is normal, because its answer may be on the way. */
 const lacksKernelAnswer = ({ kernel }: LinkMember): boolean => kernel.state !== 'answers' || kernel.unanswered > 1
 
+/** Whether at least one of the members reports the heartbeats of another node among them. */
 function hearEachOther(members: readonly LinkMember[]): boolean {
   const nodes = new Set(members.map(({ node }) => node))
   return members.some(({ node, beat }) =>

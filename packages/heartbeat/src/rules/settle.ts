@@ -3,6 +3,11 @@
  * docs/design/failover.md#who-answers, and the conditions of its rows follow them. waits.ts says when the resulting step is due.
  *
  * "Owner" always means the owner on this link. ranking.ts defines the tiers and penalties that are compared here.
+ *
+ * An owner "holds" the address with a term, and between two owners the higher term wins. A member is another interface on this link: `beat`
+ * is its last heartbeat, and `verdict` says whether it is lost. A stand-in answers with the MAC of a node whose speaker is absent. An owner
+ * "declines" an address to ask others to take it. "Facts" are the Kubernetes objects that a speaker has seen, and `revision` says how new
+ * they are. Nothing here changes any state.
  */
 
 import type { Ip } from '@clarion/inet'
@@ -46,7 +51,7 @@ function settleVacant(contest: Contest): Step | undefined {
   return second === undefined && mayStandIn(contest, silent) ? { do: 'take', why: 'StandsIn', other: silent } : undefined
 }
 
-/** Returns the reason to take the address from a living owner, or undefined to leave it there. */
+/** Returns the reason to take the address from a living owner, or undefined to leave it there. The order of the rules is their priority. */
 function settleAgainstOwner(contest: Contest, linkOwner: LinkMember): TakeCause | undefined {
   const { me, entry } = contest
   const standsInFor = linkOwner.holds.get(entry.address)?.standsInFor
@@ -63,6 +68,7 @@ function settleAgainstOwner(contest: Contest, linkOwner: LinkMember): TakeCause 
   return undefined
 }
 
+/** Decides whether to stop answering for an address that we hold with this term. */
 function settleHeld(contest: Contest, term: number): Step | undefined {
   const other = winnerOf(contest)
   if (other !== undefined && losesTo(contest, other, term)) return { do: 'stop', why: 'AnotherHolds', other }
@@ -109,6 +115,7 @@ function cannotForwardYet(contest: Contest, { node }: LinkMember): boolean {
   return options.awaitsProxy?.(entry.address) === true || (servesWorse && entry.candidates.includes(node))
 }
 
+/** Returns the tier that the speaker would have if it were not sick. */
 const tierIfWell = (contest: Contest, speaker: Speaker): number => tierOf(contest, { ...speaker, sick: false })
 
 /** Whether this node should relieve a sick owner: it is healthier, and ranks better apart from its own health. */
@@ -149,6 +156,7 @@ function isUnwanted(contest: Contest, { node, beat, holds }: LinkMember): boolea
 function hasWorseLink(contest: Contest, { node, linkIndex, beat }: LinkMember): boolean {
   const { me, entry, link, options } = contest
   if (node === me.node) return compareLinks(contest, link.index, linkIndex) < 0
+  // If the isolated owner is the only node that we could reach, we count as isolated too, because we are no better off.
   const isolated = me.isolated || (beat.isolated && options.hasNodeLinkBeside?.(node) === false)
   return networkPenaltyOf(entry, { ...me, isolated }) < networkPenaltyOf(entry, beat)
 }

@@ -16,6 +16,9 @@
  *
  * For example, two of three nodes that are cut off together take the third one's addresses at once, but lose them when the cut ends. A
  * lost node is forgotten after a minute. From then on, only a silent gateway keeps the holds unconfirmed.
+ *
+ * A member is another node's interface on this link, and a verdict says whether it is lost. A term decides between two owners of an
+ * address, so an owner with the lowest one gives way when the split ends. reception.ts calls `update` in each tick.
  */
 
 import type { Gateway } from './gateway.ts'
@@ -37,11 +40,13 @@ const MISSING_ONE_OF = 5
 
 /** Counts the other nodes of a link. Nodes that have announced their leave are not counted at all. */
 interface Census {
+  /** The nodes whose heartbeats are on time, or are relayed by another node. */
   heard: number
   /** The nodes whose heartbeats are overdue, and that are not certainly lost yet. */
   silent: number
   /** The nodes whose heartbeats are overdue, and whose kernel does not answer either. */
   missing: number
+  /** All counted nodes, without this one. A node can be both silent and missing, so this is not the sum of the other fields. */
   all: number
 }
 
@@ -98,6 +103,7 @@ export class Side implements OwnSide {
   /** Whether so many nodes are missing that the clients may be on their side. */
   #mayBeApart(trustsGateway: boolean, before: Census): boolean {
     const { heard, missing, all } = this.#census
+    // `all + 1` includes this node, so this asks whether more than half of all nodes are missing.
     if (!trustsGateway) return heard > 0 && 2 * missing > all + 1
     // Lost members are forgotten after a minute, and then no longer count as missing. That must not end the state.
     const staysApart = this.isApart && heard <= before.heard

@@ -5,6 +5,10 @@
  * A speaker declares a restart only if its pod is terminating, because a node's shutdown sends SIGTERM too. A stand-in for an undeclared
  * absence keeps a low term, so an owner that was only paused briefly wins again. A stand-in ends by taking the address with its own MAC:
  * for a `StandInEnd`, or when the Kubernetes objects no longer want the absent node.
+ *
+ * A member is the absent node's interface on one of our links. Its verdict is `InGrace` while its heartbeats are missing but its kernel
+ * answers probes, and then `Lost`. A term decides between two owners of an address: the higher one wins. This class only keeps the records,
+ * and link-rules.ts takes the addresses.
  */
 import type { Ip, Mac } from '@clarion/inet'
 import type { BootId, NodeId } from '../wire/heartbeat.ts'
@@ -18,7 +22,7 @@ export type StandInEnd =
   | 'StandInIgnored' // A client repeats its request, so it does not get or accept the answers.
   | 'AddressClaimed' // Clients have learnt a third MAC, and only an announcement corrects them.
 
-/** A stand-in ends when one client has asked this often for one address within REPEATED_WITHIN_MS. */
+/** A stand-in ends when one client has asked this many times for one address within REPEATED_WITHIN_MS. */
 const MAX_REQUESTS = 3
 /** Bounds the remembered requests, because any machine on the LAN can invent client MACs. */
 const MAX_REMEMBERED = 10_000
@@ -34,7 +38,9 @@ interface Nic {
 
 /** One absent speaker for which we stand in, on any number of links. `end` is set once all its stand-ins must end. */
 interface Absence {
+  /** The run of the absent speaker's process. A member with another boot id is the restarted speaker. */
   readonly boot: BootId
+  /** When the stand-ins end at the latest. The first one sets this time for all. */
   readonly until: number
   /** The absent node's NICs, by the index of our link on which each is heard. */
   readonly nics: Map<number, Nic>
@@ -71,6 +77,7 @@ export class StandIns {
     return known.end === undefined && known.boot === boot && (known.nics.get(link)?.member ?? member) === member
   }
 
+  /** Starts standing in for the member with this address. `mayBegin` must have allowed it. */
   begin(link: number, address: Ip, member: LinkMember, now: number): void {
     const { node, boot, beat } = member
     const until = now + (beat.restart === undefined ? UNDECLARED_STAND_IN_MS : STAND_IN_MS)
@@ -79,6 +86,7 @@ export class StandIns {
     watchNic(absence, link, member)?.addresses.add(address)
   }
 
+  /** Forgets the stand-in for the address, if there is one. An absence ends with its last address. */
   release(link: number, address: Ip): void {
     for (const [node, { nics }] of this.#absences) {
       nics.get(link)?.addresses.delete(address)
@@ -113,6 +121,7 @@ export class StandIns {
   tick(now: number): void {
     for (const [node, absence] of this.#absences) {
       const path = this.#deps.findPathTo(node)
+      // Watch the absent node on the node link too, because it cannot reach the pods of other nodes without that link.
       if (path !== undefined) for (const member of path.members) watchNic(absence, path.link, member)
       if (now >= absence.until) this.#end(absence, 'StandInTimeUp')
       const isGone = ({ member }: Nic): boolean =>
@@ -126,8 +135,10 @@ export class StandIns {
   /** Whether a stand-in depends on this member's kernel. */
   watches = (link: number, member: LinkMember): boolean => this.#absences.get(member.node)?.nics.get(link)?.member === member
 
+  /** Returns the absent node's MAC with which to answer for the address, or undefined if this is no stand-in. */
   macOf = (link: number, address: Ip): Mac | undefined => this.#find(link, address)?.nic.member.mac
 
+  /** Returns why the stand-in for the address must end, or undefined if it may go on or there is none. */
   endOf(link: number, address: Ip): StandInEnd | undefined {
     const found = this.#find(link, address)
     return found?.nic.claimedOnLan.has(address) ? 'AddressClaimed' : found?.absence.end

@@ -2,14 +2,17 @@
  * The terms of holds. When two owners of an address hear each other, the higher term wins, and that should be the owner that clients use. A
  * takeover normally picks a term above all that were heard. But a node that is cut off takes addresses too, and a successor that has
  * restarted has heard no terms. So the two lowest terms are reserved for owners that doubt themselves.
+ *
+ * A hold says that a speaker owns an address on a link, and its term is a number that heartbeats carry with it. link-rules.ts raises the
+ * events below, and stores the resulting terms.
  */
 import type { Ip } from '@clarion/inet'
 
 /**
  * What a term says about its owner:
  * - Unused (0): no client is known to use this owner.
- * - Doubted (1): clients have used it, but it seems cut off. It wins only against nodes that took the address while a whole switch was
- *   down.
+ * - Doubted (1): clients have used it, but it seems cut off. It wins against `Unused` owners, such as the nodes that took the address while
+ *   a whole switch was down.
  * - Confirmed (2 or more): its term was the highest known when it was chosen.
  */
 export type Standing = 'Unused' | 'Doubted' | 'Confirmed'
@@ -30,10 +33,10 @@ const TRANSITIONS = {
   TakenBlind: always('Unused'), // Taken while this link may be cut off from the clients, or while a rival speaker may answer.
   RetakenBlind: always('Doubted'), // A blind takeover of an address that was ours before the carrier was lost.
   ClientAnswered: { Unused: 'Doubted' },
-  LinkAway: { Confirmed: 'Doubted' }, // The link becomes Away, or is Away when the former owner stops.
-  LongPause: { Doubted: 'Unused', Confirmed: 'Unused' },
-  RivalAnswers: { Doubted: 'Unused', Confirmed: 'Unused' },
-  // Never happens to a stand-in. It requires that a better hold would have been heard: no verdict is reopened, and no list is awaited.
+  LinkAway: { Confirmed: 'Doubted' }, // The link has been cut off for 2 s, or still is when the former owner stops.
+  LongPause: { Doubted: 'Unused', Confirmed: 'Unused' }, // This speaker did not run for 2 s or more, so another may have taken over.
+  RivalAnswers: { Doubted: 'Unused', Confirmed: 'Unused' }, // We yield to a speaker that we do not hear (lan/rivals.ts).
+  // The link has worked for so long that a better hold would have been heard. A stand-in (stand-ins.ts) never gets this event.
   LinkConfirmed: { Unused: 'Confirmed', Doubted: 'Confirmed' },
 } as const
 
@@ -46,6 +49,7 @@ const MAX_GONE = 10_000
 export class HighestTerms {
   readonly #terms = new Map<Ip, number>()
   readonly #isThere: (address: Ip) => boolean
+  /** The size above which the terms of addresses that are no longer in use are dropped. */
   #fullAt = MAX_GONE
 
   /** `isThere` returns whether the address is still in use: the cluster has it, or a member holds it. */
@@ -59,7 +63,10 @@ export class HighestTerms {
   isFirst = (address: Ip, term: number): boolean =>
     term === FIRST_TERM || (term === TERMS.Unused && this.of(address) < FIRST_TERM)
 
-  /** Returns the term of a hold after the event. `Confirmed` is always entered with a term above all others. */
+  /**
+   * Returns the term of a hold after the event. `Confirmed` is always entered with a term above all others. That new term is recorded as
+   * the highest, so the caller must use the result. `term` is undefined if there is no hold yet.
+   */
   after(event: HoldEvent, address: Ip, term: number | undefined): number | undefined {
     const row: Partial<Record<Standing | 'none', Standing>> = TRANSITIONS[event]
     const next = row[term === undefined ? 'none' : standingOf(term)]

@@ -7,6 +7,10 @@
  *     greeting    a request for the gateway, sent to the speakers' group       to its receivers, that no leaf keeps requests back
  *     decoy       a request for a living node, sent to a MAC that nobody has   if it is answered, a cache that would answer for a dead node
  *     anonymous   behind such a cache, a request to that node from 0.0.0.0     if it is answered, that no filter drops this form
+ *
+ * A leaf is the switch of an EVPN fabric to which a node is attached. A member is another interface that sends heartbeats on this link.
+ * Each round of tests sends a greeting, and then a decoy or an anonymous request if one is needed. switch-tests.ts in @clarion/l2 handles
+ * the frames, and the results come back through `hear`.
  */
 import { familyOf, type Mac } from '@clarion/inet'
 import type { Common, FailoverLink } from './common.ts'
@@ -51,13 +55,18 @@ export class SwitchCache {
   readonly #common: Common
   readonly #link: TestedLink
   readonly #greetedAt = new WeakMap<LinkMember, number>()
+  /** How many requests of each test were sent since the last new member. */
   #sent = { decoy: 0, anonymous: 0 }
+  /** Counts the chosen targets, so that the members take turns. */
   #turn = 0
   #answeredDecoys = 0
+  /** Whether a request from 0.0.0.0 was answered behind a proven cache. That ends the test requests. */
   #passesAnonymous = false
   /** The member for which the cache has just answered. The next test asks for this member again. */
   #cached: LinkMember | undefined
+  /** Whether the switch was `Plain` when the current round began. */
   #wasPlain = false
+  /** When the current round began, and the pause until the next one. */
   #round = { at: LONG_AGO, pauseMs: FIRST_SWITCH_TEST_PAUSE_MS }
   /** When the next decoy or anonymous test is due. */
   #requestAt = Number.POSITIVE_INFINITY

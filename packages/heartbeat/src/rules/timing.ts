@@ -6,6 +6,14 @@
  *     last heartbeat  the member and    its kernel gets    lost, if its kernel is   lost, although nothing  lost, although its
  *                     the gateway get   probes             silent and our own       arrives on our link     kernel answers
  *                     requests                             link works
+ *
+ * These words are used below:
+ * - A member is another interface whose heartbeats arrive on a link. It is "silent" while they do not, and a verdict says whether it is
+ *   lost.
+ * - A hold says that a speaker owns an address on a link. Between two owners, the hold with the higher term wins.
+ * - A stand-in answers with the MAC of a node whose speaker is absent.
+ * - A rival is a speaker that answers for our address although our election does not include it.
+ * - The ARP budget limits the frames that a link sends in a second (lan/probes.ts).
  */
 
 /** The time of something that has never happened. */
@@ -22,7 +30,10 @@ export const unhurried = (intervalMs: number): number => Math.max(intervalMs, 10
 export const INTERVAL_STEP_MS = 20
 /** Caps the interval on a bond. With a longer one, gossip would notice a dead node before heartbeats do. */
 export const LONGEST_BOND_INTERVAL_MS = 1_000
-/** A bond's gap may last this many intervals. The silence is one interval longer, and a busy node gets one more before the verdict. */
+/**
+ * The gap in which a bond switches NICs may last this many intervals. The last heartbeat may be one interval older than the gap, and a busy
+ * node may be one late: 1.5 + 1 + 1 = SILENT_AFTER_INTERVALS.
+ */
 export const BOND_GAP_INTERVALS = 1.5
 
 // Verdicts
@@ -40,7 +51,10 @@ export const REQUEST_NEXT_AFTER_MS = 10
 export const SILENT_AFTER_INTERVALS = 3.5
 /** A silent member is checked more often until this time, because the other members report its loss about as soon as we notice it. */
 export const VERDICT_EXPECTED_INTERVALS = 5
-/** A member that is silent for this long gets no more requests, unless we are outnumbered, and our heartbeats stop reporting it. */
+/**
+ * Our heartbeats stop reporting a member that is silent for this long. It also gets no more requests for a sign of life, unless this node
+ * is outnumbered by silent nodes (side.ts).
+ */
 export const GIVE_UP_AFTER_INTERVALS = 10
 /** A member counts as not hearing us once its heartbeats have failed to report ours for this long. */
 export const LEFT_OUT_INTERVALS = 2
@@ -64,10 +78,11 @@ export const outnumberedMs = (intervalMs: number): number => Math.min(17 * unhur
 export const LONGEST_MUTE_MS = 30_000
 /** A member that returns after a longer silence than this is reported as back, not as paused: its cable was probably out. */
 export const LONGEST_PAUSE_MS = 5_000
+/** A lost member is forgotten, with its holds, this long after its last heartbeat. */
 export const FORGET_MEMBER_AFTER_MS = 60_000
 /**
- * The pause between two checks of the members grows by this much per member. Among a hundred, one is always late, and each check costs
- * more.
+ * The pause between two checks of the members grows by this much per member. Among a hundred members some heartbeat is always late, so
+ * checks would never pause, and each check visits all of them.
  */
 export const CHECK_MS_PER_MEMBER = 0.25
 
@@ -123,7 +138,7 @@ export const BETTER_NODE_COUNTS_MS = 5_000
 
 /** A member's kernel gets a probe this long after the last heartbeat or the last answer. */
 export const PROBE_KERNEL_AFTER_INTERVALS = 1.5
-/** A probe without an answer is repeated this soon, so that five fit in before the verdict. */
+/** A probe without an answer is repeated this soon, so that five fit in before the verdict: 1.5 + 4 × 0.4 = 3.1 intervals. */
 export const PROBE_KERNEL_AGAIN_INTERVALS = 0.4
 /** Only one speaker probes a kernel that answers. The others join in if its report is this late, staggered over as much time again. */
 export const AWAIT_KERNEL_REPORT_INTERVALS = 0.6
@@ -147,6 +162,7 @@ export const REPEATED_WITHIN_MS = 10_000
 
 /** The first pause between rounds of switch tests, which applies again after a new member appears. Later pauses are longer. */
 export const FIRST_SWITCH_TEST_PAUSE_MS = 500
+/** The pause between rounds of switch tests grows up to this time. */
 export const SWITCH_TESTS_EVERY_MS = 60_000
 /**
  * The pause between rounds is at least this much per member. Every speaker reads each greeting, so all together send at most ten a second.
@@ -161,8 +177,12 @@ export const BETWEEN_SWITCH_TESTS_MS = 200
 export const BEAT_LATE_INTERVALS = 0.3
 /** Frames beside the regular heartbeat go out in bursts, with this pause between them. */
 export const BETWEEN_BURSTS_MS = 5
-/** We request a member's full list of holds once its digest has differed from ours for this long, because we have missed a change. */
+/**
+ * If the digest in a member's heartbeats does not match the holds that we know, we have missed a change. Once that has lasted this long, we
+ * request the member's full list of holds.
+ */
 export const REQUEST_LIST_AFTER_INTERVALS = 1.5
+/** The request for a member's full list of holds is repeated after this time. */
 export const REQUEST_LIST_EVERY_INTERVALS = 5
 /** We wait this long for a living member's full list of holds before we take any address. */
 export const AWAIT_LIST_INTERVALS = 10
@@ -213,10 +233,10 @@ export const DEFEND_AGAINST_MEMBER_EVERY_MS = 1_000
 /** An address is defended against a foreign host at most this often. Otherwise the two could flood the LAN (RFC 5227 §2.4). */
 export const DEFEND_EVERY_MS = 10_000
 /**
- * The rate limit for announcing all addresses after a silence, which is common on a LAN without other speakers. It grows with the number of
- * addresses, so that these announcements take at most a tenth of the link's budget.
+ * The least pause between two announcements of all addresses after a time without frames, which is common on a LAN without other speakers.
  */
 export const AFTER_SILENCE_EVERY_MS = 10_000
+/** With many held addresses, AFTER_SILENCE_EVERY_MS is raised to this much for each, which allows 20 addresses a second on average. */
 export const AFTER_SILENCE_MS_PER_ADDRESS = 50
 
 // The queue of probes
@@ -261,13 +281,17 @@ export const PROXY_CONCLUSION_LASTS_MS = 600_000
 
 /** A takeover is verified when its second announcement is out, because the first one is lost at times. */
 export const VERIFY_AFTER_MS = 1_500
+/** A takeover that could not be verified is checked again after this time. */
 export const VERIFY_AGAIN_MS = 2_000
 
-// Silences
+// Silences: the reasons why this node deliberately does not answer for an address that it holds
 
 /** A silence (lan/silences.ts) lasts this much longer than the time until the next probe that could renew it. */
 export const SILENCE_SLACK_MS = 2_000
-/** The pause between batches of changed silences. Each change may cause an announcement, and heartbeats must go out in between. */
+/**
+ * Addresses whose silence has begun or ended are reconciled in batches, with this pause between them. Each may cause an announcement, and
+ * heartbeats must go out in between.
+ */
 export const BETWEEN_CHANGES_MS = 2
 /** Expired silences are searched for at most this often. Thousands may expire at different times, and each search takes a millisecond. */
 export const BETWEEN_SEARCHES_MS = 50

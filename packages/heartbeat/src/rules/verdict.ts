@@ -1,6 +1,9 @@
 /**
  * Decides whether a silent member is lost (docs/design/failover.md#members). The evidence is the state of our own link, the answers of the
  * member's kernel, and the reports of witnesses, which are the other members that we hear.
+ *
+ * A member is another interface on this link, and it is silent if its heartbeats are missing or no longer report ours. Its grace is the 2 s
+ * in which it keeps its addresses if its kernel answers probes. member.ts explains each verdict, and members.ts stores the results.
  */
 import type { Ip } from '@clarion/inet'
 import {
@@ -27,7 +30,10 @@ import {
   WITNESS_FRESH_INTERVALS,
 } from './timing.ts'
 
-/** What a witness's last heartbeat says about a silent member. `Denies`: it does not hear the member either. `Pending`: it is unknown. */
+/**
+ * What a witness's last heartbeat says about a silent member. `Denies`: it does not hear the member either. `Pending`: that heartbeat is
+ * too old, or has no room for a report on the member.
+ */
 type Testimony = 'HearsIt' | 'KernelAnswers' | 'Denies' | 'Pending'
 
 /** This speaker's side of a possible network split (side.ts). */
@@ -66,8 +72,9 @@ export function evaluateMember(member: LinkMember, witnesses: readonly LinkMembe
 
 /**
  * Whether we receive the member while nobody hears or answers us. Our NIC has then probably stopped sending, and an announcement would wait
- * in its queue and mislead clients later. The member could also be deaf beside a dead gateway, but then it lowers the terms of its holds
- * after the grace. A low term before that proves nothing, because a hold that was just taken can have one too.
+ * in its queue and mislead clients later. The member could also be deaf beside a dead gateway, but then it finds itself cut off, and after
+ * the grace its heartbeats show low terms for its addresses (standing.ts). A low term before that proves nothing, because a hold that was
+ * just taken can have one too.
  */
 function missesUs(member: LinkMember, { muteAt }: OwnLink, now: number): boolean {
   const { beat, holds, intervalMs } = member
@@ -103,6 +110,7 @@ function evaluateWithoutWitness(member: LinkMember, link: OwnLink, now: number):
   if (link.arrivedAt >= provenFrom) return 'Lost'
   const deadline = Math.max(lastSignAt, silentSince(member)) + doubtMs(member.intervalMs)
   if (now < deadline) return 'AwaitsProof'
+  // `AwaitsAnswer` makes members.ts send one last request. That moves `askedAt` past the deadline, so `Lost` follows.
   return member.askedAt < deadline ? 'AwaitsAnswer' : 'Lost'
 }
 
@@ -115,5 +123,6 @@ function testimonyOf(witness: LinkMember, member: LinkMember, now: number): Test
   const heardAt = witness.frameAt - report.ageMs
   const hearsIt = report.heard && now - heardAt < verdictMs
   if (!hearsIt) return 'Denies'
+  // A witness reports an overdue member with age 0 to say that only its kernel answers.
   return report.suspect && report.ageMs === 0 ? 'KernelAnswers' : 'HearsIt'
 }

@@ -6,6 +6,10 @@
  * - `WorseLink` lasts as long as a verdict takes, so that a fault of all nodes has time to reach this node too.
  * - `Failback` counts the time in which this node was a candidate, had its carrier, heard the owner and did not lose the address. New facts
  *   do not shorten it.
+ *
+ * A step is the decision to take an address or to stop answering for it. A failback returns an address to a better candidate. A member is
+ * another interface that sends heartbeats on this link. The "former owner" had the address before this link lost its carrier, and may take
+ * it back first.
  */
 
 import type { Ip } from '@clarion/inet'
@@ -46,7 +50,10 @@ interface WaitingLink {
 export class Waits {
   readonly #link: WaitingLink
   readonly #failbacks: Failbacks
-  /** Until when a better candidate may take each newly assigned address without a failback delay. The earliest time is first. */
+  /**
+   * Until when a better candidate may take each newly assigned address without a failback delay. `tick` relies on the order of insertion
+   * being that of expiry, so `noteNew` deletes before it sets.
+   */
   readonly #newUntil = new Map<Ip, number>()
   /** For each address that a member has given up, until when we leave it to a successor that we may not hear. */
   readonly #successorUntil = new Map<Ip, number>()
@@ -72,6 +79,7 @@ export class Waits {
     const { entry, link } = contest
     const { address } = entry
     if (step.why === 'NoCandidate' && entry.candidates.length > 0) return { at: since + HAND_OVER_MS, because: 'Successor' }
+    // Any other step for an address that we own is due at once: a stop, or the end of a stand-in.
     if (link.holds.has(address)) return { at: since, because: undefined }
     if (step.why === 'BetterCandidate' && !this.#mayFailBack(contest, step, now)) return { at: Infinity, because: 'Failback' }
     const delays = listDelays(contest, step).filter(([, ms]) => ms > 0)
@@ -176,7 +184,10 @@ export class Waits {
     }
   }
 
-  /** Whether a failback is due: the address is still new, or this node has been stable for the failback delay and the batch has room. */
+  /**
+   * Whether a failback is due: the address is still new, or this node has been stable for the failback delay and the batch has room. Asking
+   * uses up a place in the batch.
+   */
   #mayFailBack({ entry: { address }, options }: Contest, { other }: Step, now: number): boolean {
     if (now < (this.#newUntil.get(address) ?? LONG_AGO)) return true
     const { candidateSince, unhealthyAt } = this.#failbacks

@@ -13,6 +13,10 @@
  *
  * There is one code for each key that the sender accepts, so that keys can be rotated while speakers run. A code is the first 16 bytes of
  * the HMAC-SHA-256 (RFC 2104 §5) of everything before the codes. Padding may follow.
+ *
+ * A report says what the sender knows about another speaker's interface, and a hold is an address that the sender owns. heartbeat.ts
+ * explains all fields. The first `holds` in the header counts all of the sender's holds; `reports` and the second `holds` count those in
+ * this frame.
  */
 import { type Drop, drop, ipBytes, ipFromBytes, ipv4At, type Mac, putU16, putU32, startsWith, u8, u16, u32 } from '@clarion/inet'
 import { ETHERNET_HEADER } from '@clarion/link/wire'
@@ -24,6 +28,7 @@ export const ETHERTYPE_HEARTBEAT = 0x88b5
 /** The multicast MAC of heartbeats. It is locally administered, and 43:4c:41 spells CLA. */
 export const HEARTBEAT_GROUP = '03:43:4c:41:00:01' as Mac
 export const MAX_REPORTS = 32
+/** parts.ts has five bytes, one bit for each hold, to mark stand-ins. So this limit cannot simply grow. */
 const MAX_HOLDS = 40
 /** The maximum size of a frame, including its Ethernet header. */
 export const MAX_BYTES = 1_200
@@ -38,7 +43,9 @@ const NO_NONCE = '0000000000000000'
 /** A frame is signed with at most three keys: an old one, a new one, and the one after that. */
 const MAX_CODES = 3
 
+/** The index of a kind is its number on the wire, so new kinds go last. */
 const KINDS: readonly HeartbeatKind[] = ['beat', 'ask', 'echo', 'list']
+// The bits of `flags` in the header.
 const READY = 1
 const LEAVING = 2
 const ISOLATED = 4
@@ -47,11 +54,13 @@ const LACKS_IPV6 = 16
 const GOSSIPS = 32
 const SICK = 64
 
+// The last 16 bits of a report.
 const ARRIVES = 0x8000
 const HEARD = 0x4000
 const SUSPECT = 0x2000
 const MAX_AGE = 0x1fff
 
+// The first 32 bits of a hold.
 const IS_IPV6 = 0x8000_0000
 const SAME_PREFIX = 0x4000_0000
 const DECLINED = 0x2000_0000

@@ -1,3 +1,7 @@
+/**
+ * The content of a heartbeat; codec.ts has its bytes. A link is one interface of a node, and its members are the other interfaces whose
+ * heartbeats arrive there. A speaker "holds" the addresses that it owns on a link.
+ */
 import type { Ip, Mac } from '@clarion/inet'
 
 /** The first 8 bytes of the SHA-256 of a node's name, as 16 hexadecimal digits. */
@@ -23,6 +27,7 @@ export interface Heartbeat {
   readonly kind: HeartbeatKind
   /** The sender's watch caches are synced and it has joined gossip. Until then it reports on other members, but takes no address. */
   readonly ready: boolean
+  /** The sender is shutting down, and other nodes should take its addresses. */
   readonly leaving: boolean
   /** The sender's node cannot reach the pods of other nodes. */
   readonly isolated: boolean
@@ -52,11 +57,13 @@ export interface Heartbeat {
   readonly holdDigest: number
   /** What the sender knows about the other members on this link. Overdue members come first. */
   readonly reports: readonly MemberReport[]
+  /** All of the sender's holds if they fit, and otherwise the recent changes. In a `list` frame, one piece of the full list. */
   readonly holds: readonly Hold[]
   /** The nonce that `ask` requests and `echo` returns: 8 bytes as 16 hexadecimal digits. */
   readonly nonce: string | undefined
   /** Other speakers' takeovers that the LAN has not learnt. Older speakers never send this field. */
   readonly ignored?: readonly IgnoredAnnouncement[]
+  /** A few of the addresses that the sender leaves to other machines. Successive heartbeats name them in turn. */
   readonly left?: readonly LeftAddress[]
   /** Addresses that clients have just requested from the sender. If the sender fails, these are taken over first. */
   readonly requested?: readonly Ip[] | undefined

@@ -6,6 +6,7 @@ export function putId(b: Uint8Array, at: number, id: string): void {
   for (let i = 0; i < 8; i++) b[at + i] = (digitAt(id, 2 * i) << 4) | digitAt(id, 2 * i + 1)
 }
 
+/** Returns the value of a hexadecimal digit. 0x30 is the code of '0', and 0x57 is that of 'a' minus 10. */
 function digitAt(id: string, i: number): number {
   const code = id.charCodeAt(i)
   return code < 0x3a ? code - 0x30 : code - 0x57
@@ -13,6 +14,7 @@ function digitAt(id: string, i: number): number {
 
 /** The size of a cache of id strings, because each heartbeat names the same up to 32 nodes. A new id evicts the one in its slot. */
 const ID_SLOTS = 4_096
+/** Slot n has its id's bytes as two 32-bit words at 2n and 2n + 1 here, and its string at n in `ids`. */
 const idKeys = new Uint32Array(2 * ID_SLOTS)
 const ids = new Array<string | undefined>(ID_SLOTS)
 

@@ -9,6 +9,9 @@
  *     5, stand-ins:                          | absent node, 8 | a bit for each hold of this frame, the first one highest, 5 | …
  *     6, address:                            | the node's own address, 4 or 16 |
  *     7, health:                             | a bit for each check that passes, 1 |
+ *
+ * heartbeat.ts explains the fields. A hold is an address that the sender owns, and a stand-in is a hold that it answers for with the MAC of
+ * an absent node.
  */
 import { type Ip, ipBytes, ipFromBytes, MAC_LENGTH, macAt, macBytes, u8, u16 } from '@clarion/inet'
 import type { Heartbeat, Hold, IgnoredAnnouncement, NodeId } from './heartbeat.ts'
@@ -23,6 +26,7 @@ const STAND_INS = 5
 const ADDRESS = 6
 const HEALTH = 7
 const NODE_ID_BYTES = 8
+/** The five bytes have one bit for each of the up to 40 holds in a frame (MAX_HOLDS of codec.ts). */
 const STAND_IN_BYTES = NODE_ID_BYTES + 5
 const IS_IPV6 = 0x80
 const MAX_TIMES = 0x7f
@@ -68,6 +72,7 @@ function encodeMachines(all: readonly IgnoredAnnouncement[]): readonly number[] 
   })
 }
 
+/** Encodes one entry for each absent node. Its bits refer to the holds by their position in this frame. */
 function encodeStandIns(holds: readonly Hold[]): readonly number[] {
   const entries = new Map<NodeId, Uint8Array>()
   for (const [i, { standsInFor }] of holds.entries()) {

@@ -1,4 +1,9 @@
-/** Sends the announcements (gratuitous ARP and its IPv6 equivalent) when rules/announcement-schedule.ts and rules/refresh.ts say so. */
+/**
+ * Sends the announcements (gratuitous ARP and its IPv6 equivalent) when rules/announcement-schedule.ts and rules/refresh.ts say so.
+ *
+ * An address is announced in several rounds, of one to three frames each. The link's router also gets an ARP or NDP request that is sent
+ * from the address, and its answer acknowledges the move (rules/router-requests.ts). Links are identified by name.
+ */
 import { familyOf, type Ip } from '@clarion/inet'
 import type { Link } from '@clarion/link/rules'
 import { encodeAnnouncement } from '../rules/announcement.ts'
@@ -43,6 +48,7 @@ export interface AnnouncementOptions extends Pick<QuestionOptions, 'clock' | 'po
 
 export class Announcements {
   readonly schedule: AnnouncementSchedule
+  /** Cancels the pending call of `sendDue`. */
   cancelTimer = (): void => {}
   readonly #options: AnnouncementOptions
   readonly #view: ResponderView
@@ -65,6 +71,7 @@ export class Announcements {
     this.#refresh = refreshMs === undefined ? undefined : createRefresh(view.table, { periodMs: refreshMs, perSecond })
   }
 
+  /** Queues all rounds for an address that this node has taken. The caller must then call `sendSoon` or `sendDue`. */
   start(link: string, address: Ip): void {
     if (this.#mayAnnounce(link, address)) this.schedule.start(link, address)
   }
@@ -100,6 +107,7 @@ export class Announcements {
     return isAwaited
   }
 
+  /** Returns the addresses whose requests a living router ignores, which suggests an anti-spoofing filter. */
   listIgnored = (): readonly IgnoredRequest[] => this.schedule.listIgnored().filter(this.#prefixes.isKnownToRouter)
 
   /** Sends the due frames, and sleeps until the next ones. */
@@ -142,6 +150,7 @@ export class Announcements {
       void this.#questions.probe([router], { ...probeOptions, frameOf: ({ mac }) => requestFrom(source, mac, router) })
   }
 
+  /** A leaving speaker announces nothing. Nor does a stand-in, which answers with an absent node's MAC so that clients stay there. */
   #mayAnnounce = (link: string, address: Ip): boolean => !this.#view.isQuiet && this.#view.standInOf(address, link) === undefined
 
   /** Returns the links on which the address may be announced now. With `only`, no other link is considered. */

@@ -5,6 +5,8 @@
  *
  * A second probe for every answer would exceed the limits of ARP inspection. So after one confirmation, all answers of that MAC are trusted
  * for a few seconds. After a MAC has failed a confirmation it is doubted, and each of its answers needs its own.
+ *
+ * questions.ts passes the answers in. A "check" is one attempt at a confirmation, with up to three unicast probes.
  */
 import type { Ip, Mac } from '@clarion/inet'
 import type { Clock } from '@clarion/link/net'
@@ -20,8 +22,8 @@ const PAUSES_MS = [60, 60, 120]
 const TRUST_MS = [2_100, 3_100, 2_600]
 const DOUBT_MS = 10_000
 /**
- * Bounds the memory, because any machine can send answers. Beyond this many running checks, answers count unconfirmed. Beyond this many
- * remembered MACs, the oldest is forgotten.
+ * Bounds the memory, because any machine can send answers. While this many checks are running, an answer that would need a new one is
+ * accepted without confirmation. The same number limits the remembered MACs, of which the oldest is forgotten.
  */
 const MAX_AT_ONCE = 500
 
@@ -32,9 +34,11 @@ export interface HeardAnswer {
 }
 
 interface Check {
+  /** The answer that began the check. The unicast probes ask its MAC for its address. */
   readonly answer: HeardAnswer
   /** The callbacks of the answers that count if this check succeeds, by address. */
   readonly waiting: Map<Ip, () => void>
+  /** When that address was last probed by broadcast. An answer confirms the check only if a unicast probe was sent later. */
   broadcastAt: number
   unicastAt: number
 }
@@ -42,8 +46,11 @@ interface Check {
 export class Confirmations {
   readonly #clock: Clock
   readonly #probeByUnicast: (answer: HeardAnswer) => void
+  /** Whether each machine (link and MAC) is trusted or doubted. The oldest entry is first. */
   readonly #standings = new Map<string, { readonly is: 'trusted' | 'doubted'; readonly until: number }>()
+  /** The running checks: one for each machine or, if the machine is doubted, one for each of its addresses. */
   readonly #checks = new Map<string, Check>()
+  /** Counts the confirmations, to pick the times of TRUST_MS in turn. */
   #confirmed = 0
 
   constructor(clock: Clock, probeByUnicast: (answer: HeardAnswer) => void) {
@@ -51,7 +58,10 @@ export class Confirmations {
     this.#probeByUnicast = probeByUnicast
   }
 
-  /** Calls `count` as soon as the answer is known to come from the machine itself. If that is never shown, it is never called. */
+  /**
+   * Calls `count` as soon as the answer is known to come from the machine itself. If that is never shown, it is never called. Answers to
+   * the unicast probes arrive here too, and complete their check.
+   */
   hear(answer: HeardAnswer, count: () => void): void {
     const standing = this.#standingOf(answer)
     const key = standing === 'doubted' ? `${machineOf(answer)} ${answer.address}` : machineOf(answer)
@@ -79,6 +89,7 @@ export class Confirmations {
     return check
   }
 
+  /** Sends the next unicast probe of a check that is still running. When no pause is left, the check has failed. */
   #probe(key: string, check: Check, [pauseMs, ...later]: readonly number[]): void {
     if (this.#checks.get(key) !== check) return
     if (pauseMs === undefined) {

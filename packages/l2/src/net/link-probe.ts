@@ -31,8 +31,11 @@ export interface LinkProbeOptions {
   readonly onArrival: (linkIndex: number, at: number) => void
   /** Called when a node's kernel has answered. `source` is the Ethernet source of the answer. */
   readonly onNode: (linkIndex: number, ip: Ip, source: Mac, at: number) => void
+  /** The speakers' multicast MAC. */
   readonly group: SwitchTestOptions['group']
+  /** Called when a greeting has arrived, or a request of `testSwitch` was answered. */
   readonly onSwitchTest: (linkIndex: number, ...passed: Parameters<SwitchTestOptions['onPassed']>) => void
+  /** Called when a socket of the link has failed. The link is not probed until the next `setLinks`. */
   readonly onFault: (link: string, why: string) => void
 }
 
@@ -46,6 +49,7 @@ export interface LinkProbe {
   answersDummy(linkIndex: number, gateway: Ip): boolean
   /** Sends a greeting: an ARP request for the gateway, addressed to the speakers' multicast group (see switch-tests.ts). */
   greet(linkIndex: number): void
+  /** Asks for the address of a living node: `decoy` at a MAC that nobody has, so only a cache answers, and `anonymous` from 0.0.0.0. */
   testSwitch(linkIndex: number, test: 'decoy' | 'anonymous', ip: Ip, mac: Mac): void
   /** Probes the kernel of a node by unicast. With `isAnonymous`, the sender address is 0.0.0.0. */
   askNode(linkIndex: number, ip: Ip, mac: Mac, isAnonymous?: boolean): void
@@ -56,8 +60,11 @@ interface ProbedLink {
   link: Link
   /** The socket for probing the gateway, or undefined if the link has no gateway. */
   gateway: Neighbour | undefined
+  /** The open sockets for probing other nodes, by their address. Each keeps the `isAnonymous` of its first probe. */
   readonly nodes: Map<Ip, { readonly neighbour: Neighbour; readonly cancelIdle: () => void }>
+  /** The MAC in the gateway's last answer, or undefined before the first one. */
   gatewayMac: Mac | undefined
+  /** How many probes the gateway has got since its last answer. */
   unanswered: number
   /** The link's receive counter, as it was read at `lookedAt`. */
   received: number | undefined

@@ -1,3 +1,7 @@
+/**
+ * The responder's packet sockets. A filter in the kernel passes only the frames that concern our addresses, so other traffic costs this
+ * process nothing.
+ */
 import type { Family, Ip, Mac } from '@clarion/inet'
 import type { Clock, FrameDrop, FrameMatch, OpenPacketSocket, PacketSocket } from '@clarion/link/net'
 import type { Link } from '@clarion/link/rules'
@@ -33,6 +37,7 @@ export interface LinkSocket {
   /** Joins a multicast group. It does nothing while there is no socket. */
   join(group: Mac): void
   leave(group: Mac): void
+  /** Counts the frames that the kernel has dropped from a full queue since the last call. */
   kernelDrops(): number
   close(): void
 }
@@ -60,6 +65,7 @@ export interface LinkSocketOptions {
   readonly etherType: number
   readonly open: OpenPacketSocket
   readonly clock: Clock
+  /** Returns the kernel filter for the link's present addresses. */
   readonly match: (link: string) => FrameMatch
   readonly onFrame: (socket: LinkSocket, bytes: Uint8Array, ageMs: number) => void
   readonly onDrop: (why: FrameDrop, count: number) => void
@@ -73,6 +79,7 @@ export interface LinkSocketOptions {
 export function createLinkSocket(first: Link, options: LinkSocketOptions): LinkSocket {
   let link = first
   let socket: PacketSocket | undefined
+  /** Whether `widen` has removed the kernel filter until the next `applyFilter`. */
   let passesAll = false
   let cancelFilterTimer: (() => void) | undefined
 

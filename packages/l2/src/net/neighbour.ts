@@ -1,4 +1,8 @@
-/** Probes one neighbour for its own address, by ARP or NDP. An answer shows that its kernel runs, and that frames pass both ways. */
+/**
+ * Probes one neighbour for its own address, by ARP or NDP. An answer shows that its kernel runs, and that frames pass both ways.
+ *
+ * link-probe.ts uses this for the gateway and for other nodes, and switch-tests.ts for its test requests.
+ */
 import { BROADCAST_MAC, familyOf, type Ip, ipBytes, isDrop, type Mac, macAt } from '@clarion/inet'
 import type { OpenPacketSocket } from '@clarion/link/net'
 import { canAsk, type Link } from '@clarion/link/rules'
@@ -44,6 +48,7 @@ export interface NeighbourOptions {
 const sourceFor = ({ addresses }: Link, ip: Ip): Ip =>
   ownAddress(addresses, ip) ?? addresses.find((own) => familyOf(own.ip) === familyOf(ip) && own.ip !== ip)?.ip ?? DUMMY_IP
 
+/** Opens a packet socket that hears the answers of the neighbour with this IP. Nothing is sent before `ask`. */
 export function openNeighbour(
   link: Link,
   ip: Ip,
@@ -62,6 +67,7 @@ export function openNeighbour(
   })
   // Filter in the kernel, so that floods of requests and all other IPv6 packets do not wake this process.
   if (isIpv6) socket.match({ offsets: [NDP_TARGET], width: 16, set: [ipBytes(ip)] })
+  // With an empty list, no broadcast or multicast frame passes. Answers are unicast.
   else socket.filterGroups({ offset: 0, words: [] })
   return { ask: (from, to) => void socket.send(requestOf(from, ip, to, isAnonymous)), close: () => socket.close() }
 }

@@ -1,5 +1,8 @@
 /**
  * Probes the LAN for other machines that have an address. A question is one batch of probes, together with the answers that it collects.
+ *
+ * receiver.ts passes in every frame in which a machine says that it has an address (a `LanClaim`). An answer may come from a switch's
+ * cache, so confirmations.ts checks it by unicast.
  */
 import { familyOf, type Ip, type Mac } from '@clarion/inet'
 import type { Clock } from '@clarion/link/net'
@@ -22,6 +25,7 @@ export type Answers = ReadonlyMap<Ip, ReadonlyMap<Mac, string>>
 
 export interface QuestionOptions {
   readonly clock: Clock
+  /** The budget of ARP frames on each switch port, against which the confirming unicast probes are counted. */
   readonly port?: PortBudget
   /** Called when another machine uses one of our addresses. foreign.ts limits how often. */
   readonly onForeign: (foreign: Foreign) => void
@@ -45,6 +49,7 @@ export class Questions {
   readonly foreign = createForeignWatch()
   readonly #options: QuestionOptions
   readonly #view: ResponderView
+  /** The questions that are still collecting answers. */
   readonly #open = new Set<Question>()
   readonly #confirmations: Confirmations
 
@@ -61,7 +66,8 @@ export class Questions {
   /**
    * Finds the other machines that have these addresses, with probes whose answers no client receives. NDP proxies do not count, because
    * clients prefer this node's answer. A switch's cache does not count either, but another link of this node does. The addresses in
-   * `ofHosts` are requested as a client would, because a host may give up its address after a probe from 0.0.0.0.
+   * `ofHosts` are requested as a client would, because a host may give up its address after a probe from 0.0.0.0. `signature` lets other
+   * speakers recognize the probe as a speaker's. Without a `link`, all links are probed.
    */
   findConflicts(
     addresses: readonly Ip[],
@@ -126,6 +132,7 @@ export class Questions {
     return undefined
   }
 
+  /** Accepts the frame as the machine's own. Returns a report if it concerns one of our addresses, and one is due. */
   #believeLanClaim(lanClaim: LanClaim, link: string): Foreign | undefined {
     if (lanClaim.isAnswer) this.#countAnswer(lanClaim, link, true)
     return this.foreign.see(lanClaim, link, this.#view.table, this.#view.ownMacs, this.#options.clock.now())

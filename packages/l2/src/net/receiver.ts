@@ -1,4 +1,10 @@
-/** Handles the ARP and NDP frames that the responder receives. A request is normally answered synchronously, in the socket's callback. */
+/**
+ * Handles the ARP and NDP frames that the responder receives. A request is normally answered synchronously, in the socket's callback.
+ *
+ * Each frame is looked at in three ways: as a router's acknowledgement of our announcement, as a sign that another machine uses an address
+ * (a `LanClaim`), and as a request to answer. A stand-in answers with the MAC of a node whose speaker is absent, so that clients stay
+ * there.
+ */
 
 import { drop, type Ip, isDrop, type Mac } from '@clarion/inet'
 import type { FrameDrop } from '@clarion/link/net'
@@ -41,7 +47,10 @@ export interface ReceiverOptions extends QuestionOptions {
   readonly onAnswered: (address: Ip, link: string, asker: Mac) => void
   /** Called for a request that may carry another speaker's signature (rules/question.ts). The bytes may also be something else. */
   readonly onSigned?: (address: Ip, from: Mac, signature: Mac) => void
-  /** Called for a request that we answer as a stand-in. Returns false if it comes from a speaker, whose checks must get our own MAC. */
+  /**
+   * Called for a request that we answer as a stand-in. Returns false if it comes from a speaker. That speaker is checking who answers for
+   * the address, so it gets our own MAC.
+   */
   readonly onStandInRequest?: (address: Ip, link: string, from: Mac) => boolean
 }
 
@@ -57,6 +66,7 @@ export interface Receiver {
 
 export function createReceiver(options: ReceiverOptions, state: ReceiverDeps): Receiver {
   const { onDrop, onAnswered, onForeign } = options
+  // The other fields are read from `state` each time, because the responder replaces them.
   const { table, standInOf, questions, announcements } = state
   let delayed = 0
 

@@ -1,5 +1,7 @@
 /**
  * Joins the solicited-node multicast groups of a link's announced IPv6 addresses. Addresses with the same last three bytes share a group.
+ *
+ * Clients send their neighbour solicitations to these groups. The addresses are on no interface, so the kernel does not join them itself.
  */
 import type { Ip, Mac } from '@clarion/inet'
 import { solicitedNodeGroup } from '../wire/ndp.ts'

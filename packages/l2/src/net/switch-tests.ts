@@ -1,6 +1,10 @@
 /**
  * Sends and receives the frames that show whether a link's switch answers ARP from a cache. switch-cache.ts in @clarion/heartbeat explains
  * the three tests (greeting, decoy and anonymous), schedules them, and draws the conclusions.
+ *
+ * - greeting: another speaker's ARP request to the speakers' multicast group. If it arrives, no switch keeps requests back.
+ * - decoy: a request for a living node, sent to a MAC that nobody has. Only a cache answers it.
+ * - anonymous: a request to that node from 0.0.0.0. An answer shows that no filter drops this form.
  */
 import { familyOf, type Ip, isDrop, type Mac, macBytes } from '@clarion/inet'
 import { type Clock, ETHERTYPE_ARP, type Link, type OpenPacketSocket, type PacketSocket } from '@clarion/link'
@@ -25,6 +29,7 @@ export interface SwitchTestOptions {
 export class SwitchTests {
   readonly #options: SwitchTestOptions
   readonly #greetings: PacketSocket
+  /** Closes the socket of the running test request. It does nothing if there is none. */
   #endRequest = (): void => {}
 
   constructor(link: Link, options: SwitchTestOptions) {
@@ -43,6 +48,7 @@ export class SwitchTests {
     this.#greetings.match({ offsets: [0], width: 4, set: [macBytes(group).subarray(0, 4)] })
   }
 
+  /** Sends one test request for the node with this IP and MAC, and ends the previous one. */
   request(test: 'decoy' | 'anonymous', link: Link, ip: Ip, mac: Mac): void {
     const { open, clock, onPassed, onClosed } = this.#options
     this.#endRequest()
@@ -50,6 +56,7 @@ export class SwitchTests {
     const isAnonymous = test === 'anonymous'
     let hasPassed = false
     const onAnswer = (answer: Answer): void => {
+      // A cache only names the node's MAC. An anonymous request must be answered by the node itself, as the Ethernet source shows.
       if (hasPassed || (isAnonymous ? answer.source : answer.mac) !== mac) return
       hasPassed = true
       onPassed(test, mac)

@@ -9,6 +9,9 @@
  *
  * While only a few addresses are being announced, the link also stays below the limit of ARP inspection: all frames but the first wait for
  * room in the port's budget, which they share with probes.
+ *
+ * Another machine "claims" an address by using it in an ARP or NDP frame. An "update" is the form of announcement that an EVPN switch (a
+ * leaf) passes on to the other leaves. This file only plans: net/announcements.ts calls `due`, and sends the frames.
  */
 import { familyOf, type Ip } from '@clarion/inet'
 import { type Announcement, type AnnouncementForm, PLAIN_SCHEDULES, ROUNDS, ROUTED_SCHEDULES } from './announcement.ts'
@@ -38,11 +41,13 @@ type WaitingFrame = 'reminder' | 'follow-up' | 'repetition'
 
 /** The budget of ARP frames on a link's switch port. Announcements and probes share it, because the switch counts them all. */
 export interface PortBudget {
+  /** Returns the time from which a frame of this kind may be sent, which may be in the past. */
   roomAt(link: string, frame: WaitingFrame): number
   count(link: string, now: number): void
 }
 
 export interface RouterFacts {
+  /** Returns the gateway that should be told of the address, if the link has one. */
   routerOf(link: string, address: Ip): Ip | undefined
   /** Returns the limit of neighbour entries that this node may cause in the router. At the limit, a new address sends it no request. */
   maxEntries(link: string, address: Ip): number
@@ -87,6 +92,7 @@ export interface AnnouncementSchedule {
   correct(link: string, address: Ip, now: number): void
   /** Handles an answer to a request that was sent from the address. Returns whether it is the router's awaited acknowledgement. */
   acknowledge(link: string, router: Ip, address: Ip, now: number): boolean
+  /** Handles the router's answer to a `router-probe`: the requests that it has not acknowledged are sent again. */
   hearRouter(link: string, router: Ip, now: number): void
   /** Ends the requests to every router of the link that is not among `gateways`. */
   keepRouters(link: string, gateways: readonly Ip[]): void
@@ -176,12 +182,14 @@ interface Step {
 
 /** The announcements of one link. Each waits in the queue for its next frame, and a `Step` is the frame at the front of a queue. */
 class LinkSchedule {
+  /** The requests to each router, by the router's address. */
   readonly requests = new Map<Ip, RouterRequests>()
   readonly #link: string
   readonly #port: PortBudget
   readonly #routers: RouterFacts
   readonly #takeoverRate: RateLimit
   readonly #otherRate: RateLimit
+  /** The announcements that have frames left to send. */
   readonly #running = new Map<Ip, ScheduledAnnouncement>()
   readonly #claimedOnLan = new Set<Ip>() // Claimed by another machine since our last round.
   // An announcement is in one queue at a time, and each queue is in the order of its due times.
@@ -216,12 +224,14 @@ class LinkSchedule {
     if (this.#running.get(address)?.waitsIn !== undefined) this.start(address)
   }
 
+  /** Schedules one more round. With `isNew`, it has the frames of a first round. */
   refresh(address: Ip, isNew: boolean, now: number): void {
     if (!isNew) for (const requests of this.requests.values()) requests.repeat(address, now)
     const known = this.#running.get(address)
     if (known !== undefined) {
       known.isRepeated = false
       known.isNew ||= isNew
+      // Starting at the last round leaves exactly one.
     } else this.#rounds.push(this.#replace(address, { round: ROUNDS - 1, roundStart: now, isNew, waitsIn: undefined }))
   }
 
@@ -371,6 +381,7 @@ class LinkSchedule {
     return hasRoom || familyOf(address) === 'ipv4' ? router : undefined
   }
 
+  /** Ends the address's running announcement, and returns a new one, which the caller must put into a queue. */
   #replace(address: Ip, start: Pick<ScheduledAnnouncement, 'round' | 'roundStart' | 'isNew' | 'waitsIn'>): ScheduledAnnouncement {
     this.#end(address)
     const announcement = { address, router: undefined, forms: [], isRepeated: false, stopped: false, ...start }

@@ -14,33 +14,40 @@ import { requestFrom } from './question.ts'
  *     reply     a gratuitous reply
  *     update    a request for 255.255.255.255    a router solicitation
  *
- * An EVPN leaf that runs Linux passes only the update on to the other leaves. Hosts correct their entry from its sender fields (RFC 826,
- * "Packet Reception"), but in IPv6 only routers do (RFC 4861 §6.2.6).
+ * A leaf is the switch of an EVPN fabric to which a machine is attached. One that runs Linux passes only the update on to the other leaves.
+ * The update needs no answer: hosts correct their cached MAC from its sender fields (RFC 826, "Packet Reception"), but in IPv6 only routers
+ * do (RFC 4861 §6.2.6).
  */
 export type AnnouncementForm = 'request' | 'reply' | 'update'
 
-/** The frames of each round. */
+/** The frames of each round, in the order in which they are sent. A schedule must have ROUNDS rows. */
 export type Schedule = readonly (readonly AnnouncementForm[])[]
 
+/** An announcement is repeated in this many rounds, 1.1 s apart, because frames may be lost or ignored. */
 export const ROUNDS = 5
 
+/** The rounds without updates. They serve, for example, an address without a router, and IPv6 on a switch without a cache. */
 export const PLAIN_SCHEDULES: Readonly<Record<Family, Schedule>> = {
   ipv4: Array.from({ length: ROUNDS }, () => ['request', 'reply']),
   ipv6: Array.from({ length: ROUNDS }, () => ['request']),
 }
 
 /**
- * The rounds for an address in the subnet of a router, which may be an EVPN leaf. IPv4 has nine frames, and the request to the router is
- * the tenth. The router's answer ends no round, because a leaf answers before the other leaves have learned anything. Linux ignores an
- * update for a second after an entry has changed.
+ * The rounds for an address in the subnet of a router, which may be an EVPN leaf. The rows follow no formula, but keep these rules:
+ * - The first frame is the request, which moves most clients. The update must be second for announcement-schedule.ts to give it priority.
+ * - The update is repeated in later rounds, because Linux ignores it for a second after an entry has changed.
+ * - IPv4 has nine frames. With the request to the router that makes ten, as many as PLAIN_SCHEDULES has.
+ * - All rounds are sent even if the router has answered, because a leaf answers before the other leaves have learned anything.
  */
 export const ROUTED_SCHEDULES: Readonly<Record<Family, Schedule>> = {
   ipv4: [['request', 'update', 'reply'], ['request', 'update'], ['request'], ['update'], ['request', 'reply']],
   ipv6: [['request', 'update'], ['request', 'update'], ['request'], ['request', 'update'], ['request']],
 }
 
+/** The target of an IPv4 update. No host has this address, so none answers. */
 const NOBODY = '255.255.255.255' as Ip
 
+/** One frame to send. A `router-request` asks for the router's own address, with `address` as the sender (router-requests.ts). */
 export type Announcement =
   | { readonly form: 'request' | 'reply'; readonly address: Ip }
   | { readonly form: 'update' | 'router-request'; readonly address: Ip; readonly router: Ip }

@@ -1,6 +1,7 @@
 import type { Ip, Mac } from '@clarion/inet'
 import { includes, type Table } from './table.ts'
 
+/** The least time between two reports of one kind for an address and link. */
 const QUIET_MS = 1_000
 
 /** A report that another machine uses one of our addresses. */
@@ -38,6 +39,7 @@ export function createForeignWatch(): ForeignWatch {
     see({ senderIp: address, senderMac: mac, isAnswer }, link, table, ours, now) {
       const links = table.get(address)
       if (links === undefined || !includes(links, link) || ours.has(mac)) return undefined
+      // Answers and other frames are rate-limited separately, so that a flood of announcements cannot hide an answer.
       const kind = isAnswer ? `answer ${link}` : link
       const last = reported.get(address)?.get(kind)
       if (last !== undefined && now - last < QUIET_MS) return undefined

@@ -1,4 +1,10 @@
-/** Builds the ARP and NDP requests with which a speaker asks who has an address. They differ in sender and destination. */
+/**
+ * Builds the ARP and NDP requests with which a speaker asks who has an address. They differ in sender and destination.
+ *
+ * - `questionOf` asks as a client would, to see what clients are told.
+ * - `quietQuestionOf` looks for conflicts without changing any client's cache.
+ * - `questionToHost` looks for conflicts over an address that a host may give up after a probe from 0.0.0.0.
+ */
 import { BROADCAST_MAC, cidrContains, cidrOf, familyOf, type Ip, ipToInt, type Mac } from '@clarion/inet'
 import type { Link } from '@clarion/link/rules'
 import { ARP_REQUEST } from '../wire/arp.ts'
@@ -48,8 +54,8 @@ export function quietQuestionOf({ mac, addresses }: Pick<Link, 'mac' | 'addresse
 }
 
 /**
- * Builds the request of `quietQuestionOf` as a unicast to one MAC. A solicitation keeps its multicast IP destination, because the kernel of
- * a speaker's node would forward a packet to any other.
+ * Builds the request of `quietQuestionOf` as a unicast to one MAC. A solicitation keeps its multicast IP destination, because a speaker's
+ * node has the address on no interface, and its kernel would forward a packet that is addressed to it.
  */
 export function quietQuestionTo(to: Mac, link: Pick<Link, 'mac' | 'addresses'>, address: Ip): Uint8Array {
   const frame = quietQuestionOf(link, address)

@@ -16,6 +16,7 @@ export function createQueue<T>(): Queue<T> {
     peek: () => items[head],
     skip() {
       items[head++] = undefined
+      // The array is copied only once half of it is used up, which keeps the average cost constant.
       if (head * 2 < items.length) return
       items = items.slice(head)
       head = 0

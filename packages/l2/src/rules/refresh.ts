@@ -5,7 +5,9 @@
 import type { Ip } from '@clarion/inet'
 
 export interface RefreshTerms {
+  /** Each address should be announced once in this time. */
   readonly periodMs: number
+  /** At most this many addresses are announced in a second. */
   readonly perSecond: number
 }
 

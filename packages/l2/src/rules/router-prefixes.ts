@@ -2,6 +2,9 @@
  * Avoids false reports that an IPv6 router filters our requests. A link-local gateway counts as the router of every prefix on its link, but
  * FreeBSD and VPP ignore solicitations from a prefix that they do not have. That is no anti-spoofing filter. So an ignored request is
  * reported only after the router has answered the node's own address in the same prefix.
+ *
+ * The requests are those of router-requests.ts: after a takeover, a node asks for the router from the announced address. An own address of
+ * the node is "unproven" until the router has answered a probe from it.
  */
 import type { Ip } from '@clarion/inet'
 import type { Link } from '@clarion/link/rules'
@@ -20,6 +23,7 @@ export class RouterPrefixes {
     this.#linkOf = linkOf
   }
 
+  /** Whether the ignored request may be reported, because nothing suggests that the router merely lacks its prefix. */
   isKnownToRouter = (request: IgnoredRequest): boolean => this.#findUnproven(request) === undefined
 
   /** Returns the node's own addresses from which the router must be probed now, and records them as probed. */
@@ -31,6 +35,7 @@ export class RouterPrefixes {
     return sources
   }
 
+  /** Records that the router has answered a request that was sent from the address `to`. */
   hearAnswer(link: string, router: Ip, to: Ip): void {
     if (this.#asked.has(keyOf(link, router, to))) this.#asked.set(keyOf(link, router, to), true)
   }

@@ -13,6 +13,9 @@
  * packet. These frames create no entry on other nodes, so a move causes no loop. Two nodes can still learn each other as the neighbour for
  * the IP, from a ping or from a leaf's cache. They then pass the answer back and forth until its hop limit ends, like any packet that
  * belongs to no Service. The table of `clarion pools -o nftables` drops it at once.
+ *
+ * This file only keeps the state. announcement-schedule.ts asks `next` for the next frame, and reports it with `noteRequest` or
+ * `noteProbe`.
  */
 import { cidrContains, cidrOf, familyOf, type Ip, ipToInt } from '@clarion/inet'
 import type { Link } from '@clarion/link/rules'
@@ -24,8 +27,10 @@ import type { Link } from '@clarion/link/rules'
 export const AFTER_FIRST_FRAMES_MS = 5
 /** How long a probe in the form of a client's request waits for answers. */
 export const PROBE_MS = 300
+/** The pause before the router is probed. It doubles with each probe, up to LONGEST_BACKOFF_MS. */
 const FIRST_BACKOFF_MS = 200
 const LONGEST_BACKOFF_MS = 8_000
+/** An unacknowledged request is repeated for this long after its takeover. */
 const REPEAT_FOR_MS = 60_000
 /** A Linux router forgets an unused entry after this time (gc_stale_time). */
 const ENTRY_LASTS_MS = 60_000
@@ -44,6 +49,7 @@ export function shareRouterEntries(
   cluster: { readonly addresses: number; readonly speakers: number },
   isRequested: boolean,
 ): number {
+  // If the entries suffice for all addresses of the cluster, the speakers need not divide them.
   const sharing = cluster.addresses > MAX_ROUTER_ENTRIES ? cluster.speakers : 1
   return Math.floor(MAX_ROUTER_ENTRIES / sharing) + (isRequested ? MAX_REQUESTED_ENTRIES : 0)
 }
@@ -65,13 +71,19 @@ interface OpenRequest {
   readonly repeatsUntil: number
   /** Whether the request has been sent since the router last answered a probe. */
   isSent: boolean
+  /**
+   * How many times the request was sent in vain: the router then answered a probe, but had acknowledged no request since the probe before.
+   */
   ignored: number
 }
 
 /** The requests to one router on one link. `now` is in ms, and never goes back. */
 export class RouterRequests {
   readonly router: Ip
-  /** The addresses for which our requests may have created an entry in the router, with its expiry. The oldest is first. */
+  /**
+   * The addresses for which our requests may have created an entry in the router, with its expiry. `#forgetEntries` relies on the order of
+   * insertion being that of expiry, so `begin` deletes before it sets.
+   */
   readonly #entries = new Map<Ip, number>()
   /** The requests that the router has not acknowledged yet. */
   readonly #open = new Map<Ip, OpenRequest>()
@@ -79,6 +91,7 @@ export class RouterRequests {
   readonly #due = new Map<Ip, number>()
   #backoffMs = FIRST_BACKOFF_MS
   #probeAt = NEVER
+  /** The latest `repeatsUntil` of any request. The router is not probed after it. */
   #repeatsUntil = LONG_AGO
   #acknowledgedAt = LONG_AGO
   #probeAnsweredAt = LONG_AGO
@@ -172,6 +185,7 @@ export class RouterRequests {
     return [...this.#open].flatMap(([address, { ignored }]) => (ignored >= MAX_IGNORED ? address : []))
   }
 
+  /** Whether this object can be dropped. It also forgets the expired entries. */
   isIdle(now: number): boolean {
     this.#forgetEntries(now)
     return this.#open.size + this.#entries.size === 0

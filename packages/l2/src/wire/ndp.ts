@@ -17,6 +17,7 @@ const SOLICITATION = 135
 const ADVERTISEMENT = 136
 const ICMPV6 = 58 // IANA, protocol numbers
 const HOP_LIMIT = 255 // RFC 4861 §7.1: this value proves that no router has forwarded the packet.
+// Offsets in the frame, as in the diagram above.
 const SOURCE = 22
 const DESTINATION = 38
 const MESSAGE = 54
@@ -26,6 +27,7 @@ const OPTION_UNIT = 8
 const SOURCE_MAC = 1 // RFC 4861 §4.6.1
 const TARGET_MAC = 2
 const NONCE = 14 // RFC 3971 §5.3.2
+// The flags of an advertisement.
 const ROUTER = 0x80
 const SOLICITED = 0x40
 const OVERRIDE = 0x20
@@ -111,6 +113,7 @@ export function decodeNdpFrame(b: Uint8Array): NdpFrame | Drop<NdpFrameDrop> {
   return { kind: 'advertisement', ...addressed, router, solicited, override }
 }
 
+/** Returns why the fixed part of the frame is invalid (RFC 4861 §7.1), or undefined if it is valid. The caller checks the options. */
 function refusalOf(b: Uint8Array): NdpFrameDrop | undefined {
   if (b.length < ETHERNET_HEADER) return 'ndp-in-no-frame'
   if (u16(b, 12) !== ETHERTYPE_IPV6) return 'ndp-other-ethertype'
@@ -147,8 +150,8 @@ export function encodeNdpFrame(frame: NdpFrame): Uint8Array {
 
 /**
  * Encodes a router solicitation (RFC 4861 §4.1). The frame goes to the MAC of all routers, but the packet in it goes to the router's own
- * address, which all leaves of a fabric share. Nodes count as routers too. They would otherwise keep an entry for the source, which sends
- * stray packets in a circle after the next move.
+ * address, which all leaves of a fabric share. Nodes count as routers too. If the packet went to all routers, they would keep a neighbour
+ * entry for the source, which sends stray packets in a circle after the next move.
  */
 export function encodeRouterSolicitation(source: Ip, sourceMac: Mac, router: Ip): Uint8Array {
   const b = withHeaders({ destinationMac: ALL_ROUTERS_MAC, sourceMac, source, destination: router }, 2 * OPTION_UNIT)
@@ -172,6 +175,9 @@ function withHeaders(frame: Omit<Addressed, 'target'>, length: number): Uint8Arr
   return b
 }
 
+/**
+ * Fills in the checksum. Its pseudo-header is the two IP addresses, which directly precede the message, plus the length and the protocol.
+ */
 function withChecksum(b: Uint8Array): Uint8Array {
   putU16(b, 56, checksum(b, SOURCE, b.length, b.length - MESSAGE + ICMPV6))
   return b

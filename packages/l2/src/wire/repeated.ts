@@ -9,6 +9,7 @@ import { type Ip, ipFromBytes, ipv4At, type Mac, macAt, u16, u32 } from '@clario
 const MAC_SLOTS = 4_096
 const IP_SLOTS = 16_384
 
+// Parallel arrays: a slot has its address as a number in `…Keys`, where -1 means empty, and as a string in `macs` or `ips`.
 const macKeys = new Float64Array(MAC_SLOTS).fill(-1)
 const macs: Mac[] = []
 const ipKeys = new Float64Array(IP_SLOTS).fill(-1)
@@ -39,6 +40,7 @@ export function repeatedIpv4At(b: Uint8Array, offset: number): Ip {
   return text
 }
 
+/** Slot n has its address as four 32-bit words from 4n on, and its string at n in `ipv6s`. */
 const ipv6Keys = new Uint32Array(4 * IP_SLOTS)
 const ipv6s: Ip[] = []
 

@@ -9,9 +9,11 @@ import { CORRECT_WITHIN_MS, LONG_AGO } from '../timing.ts'
 const MAX_GONE = 10_000
 
 export class AnsweredBefore {
+  /** The Service for which each address was last announced. */
   readonly #services = new Map<Ip, string>()
   /** When each address got its first owner. */
   readonly #answered = new Map<Ip, number>()
+  /** The addresses that are no longer announced. The order of insertion puts the oldest first, for eviction. */
   readonly #gone = new Set<Ip>()
 
   /**

@@ -1,4 +1,9 @@
-/** Identifies the machine behind a MAC that answers for an address or announces it. All rules in this folder share this classification. */
+/**
+ * Identifies the machine behind a MAC that answers for an address or announces it. All rules in this folder share this classification.
+ *
+ * "Our election" on a link comprises the speakers with which this one agrees on owners, by heartbeats or by MetalLB's gossip election. A
+ * speaker outside it is "uncounted", and may answer for an address that we hold too.
+ */
 import { type Ip, type Mac, parseIp } from '@clarion/inet'
 import { LINK_CONCLUSION_LASTS_MS } from '../timing.ts'
 import type { LanFacts, ProbeAnswers } from './facts.ts'
@@ -25,7 +30,9 @@ export interface Answerer {
  * neither heartbeats nor gossip metadata.
  */
 interface Neighbours {
+  /** The node's name for each MAC, or undefined for a speaker whose node name is not known. */
   nodes: ReadonlyMap<Mac, string | undefined>
+  /** The node addresses are not probed again before this time. `nodes` stays in use after it. */
   readonly until: number
 }
 
@@ -38,6 +45,7 @@ export class Answerers {
     this.#facts = facts
   }
 
+  /** Classifies the MAC that has answered for the address on the link. The first kind that fits wins. */
   identify(address: Ip, mac: Mac, link: number, now: number): Answerer {
     const { links, speakers, election, hasStrangers } = this.#facts
     if (links.isOurs(mac)) return { kind: 'Own', mac, link, node: this.#facts.node }
@@ -65,7 +73,8 @@ export class Answerers {
   }
 
   /**
-   * Returns the node addresses to probe if `answers` has an unknown MAC, which may be a speaker's. It does so at most once in ten seconds.
+   * Returns the node addresses to probe if `answers` has an unknown MAC, which may be a speaker's. The caller must probe them, because
+   * further calls for the link return nothing for ten seconds.
    */
   listSpeakersToProbe(link: number, answers: ProbeAnswers, now: number): readonly Ip[] {
     const { speakers, links } = this.#facts
@@ -87,6 +96,7 @@ export class Answerers {
     const pairs = [...answers].flatMap(([ip, macs]) => Array.from(macs.keys(), (mac) => ({ ip, mac })))
     const answersForAnother = (mac: Mac, ip: Ip): boolean => pairs.some((other) => other.mac === mac && other.ip !== ip)
     const hosts = pairs.filter(({ ip, mac }) => others.has(ip) && !answersForAnother(mac, ip))
+    // `others` maps an address to itself if the node's name is not known.
     const nodeNameAt = (ip: Ip): string | undefined => (others.get(ip) === ip ? undefined : others.get(ip))
     const known = this.#neighbours.get(link)
     if (known !== undefined) known.nodes = new Map(hosts.map(({ ip, mac }) => [mac, nodeNameAt(ip)]))

@@ -10,6 +10,10 @@
  * Probes come from the node's own address if it has one in the subnet. The probe that confirms an answer may come from 0.0.0.0, because it
  * is unicast, and goes to a machine that has just shown that its own duplicate check is over. Heartbeats name the addresses that we yield,
  * so that a successor checks them before it announces.
+ *
+ * To yield is to keep holding (owning) an address without answering for it. That is stored as a "silence" (silences.ts), which expires
+ * unless a probe renews it. All probes and silences that this file creates have the scope `all`, which means all links. A rival is a
+ * speaker that answers beside us (rivals.ts).
  */
 import type { Ip, Mac } from '@clarion/inet'
 import { CHECK_CONFLICT_EVERY_MS, CHECK_LAN_CLAIM_AFTER_MS, CHECK_TAKEN_AFTER_MS, SILENCE_SLACK_MS } from '../timing.ts'
@@ -19,7 +23,13 @@ import type { LanDeps } from './deps.ts'
 import type { ConflictPolicy, Machine, ProbeAnswers } from './facts.ts'
 import type { Probe } from './probes.ts'
 
-/** How long each kind of check waits before its probe is sent. probes.ts explains the kinds. */
+/**
+ * How long each kind of check waits before its probe is sent:
+ * - new: the check comes before the first announcement.
+ * - taken: the address was announced without a check.
+ * - claimed: another machine has used the address, or a result must soon be confirmed.
+ * - conflict: a known conflict is checked again.
+ */
 const WAITS_MS = {
   new: 0,
   taken: CHECK_TAKEN_AFTER_MS,
@@ -119,10 +129,12 @@ export class ConflictCheck {
     else if (knowsSpeakers() && !answerers.proxies.has(lanClaimant.mac, now)) this.#probe('claimed', address, now)
   }
 
+  /** Must be called with the same `Probe` object that `hearAnswers` gets later. */
   noteSent(probe: Probe): void {
     this.#speakersAtProbe.set(probe, new Map(probe.addresses.map((address) => [address, this.#deps.election.mayAnswer(address)])))
   }
 
+  /** Starts, renews or ends the conflict of each probed address that we still hold. */
   hearAnswers(probe: Probe, answers: ProbeAnswers, now: number): void {
     const { election, answerers } = this.#deps
     for (const address of probe.addresses) {

@@ -1,11 +1,18 @@
-/** The inputs and effects of the rules in this folder. Nodes are identified by name here, and links by interface index. */
+/**
+ * The inputs and effects of the rules in this folder. Nodes are identified by name here, and links by interface index.
+ *
+ * These rules probe the LAN for other machines that answer for our addresses (lan.ts). The speaker supplies `LanFacts`, and performs each
+ * `LanEffect`.
+ */
 import type { Ip, Mac } from '@clarion/inet'
 import type { NodeId } from '../../wire/heartbeat.ts'
 import type { Failover } from '../failover.ts'
 import type { Probe } from './probes.ts'
 
+/** What to do if another machine has our address: only report it, stop answering, or announce the address against it. */
 export type ConflictPolicy = 'warn' | 'yield' | 'defend'
 
+/** One announced address: its Service, the nodes that may own it, and its pool's conflict policy, if the pool sets one. */
 export interface LanEntry {
   readonly service: string
   readonly candidates: readonly string[]
@@ -29,6 +36,7 @@ export interface KnownSpeakers {
 }
 
 export interface OwnLinks {
+  /** Returns undefined if the link no longer exists. */
   at(link: number): { readonly mac: Mac } | undefined
   isOurs(mac: Mac): boolean
   /** Whether the address is the next hop of one of this node's default routes. */
@@ -54,10 +62,13 @@ type ElectionQueries =
 export interface LanFacts {
   readonly node: string
   readonly table: ReadonlyMap<Ip, LanEntry>
+  /** Read-only queries of the failover rules, which decide who owns each address. */
   readonly election: Pick<Failover, ElectionQueries>
+  /** Converts between node names and the hashed ids that heartbeats carry. */
   readonly ids: { idOf(node: string): NodeId; nameOf(id: NodeId): string }
   readonly speakers: KnownSpeakers
   readonly links: OwnLinks
+  /** Whether this speaker sends heartbeats. */
   readonly sendsHeartbeats: boolean
   /** Whether all speakers send heartbeats, so that their MACs are known. */
   readonly knowsSpeakers: () => boolean
@@ -79,9 +90,11 @@ export interface Machine {
 export type LanEffect =
   /** Send the probes, and pass their answers to `Lan.hearAnswers`. */
   | { readonly do: 'probe'; readonly probe: Probe }
-  /** Announce the address again. Without a link, on all of its links. */
+  /**
+   * Announce the address again. Without a link, on all of its links. `rounds` chooses the whole series of a takeover, or a single round.
+   */
   | { readonly do: 'repeat'; readonly address: Ip; readonly link: number | undefined; readonly rounds: 'all' | 'one' }
-  /** Reconcile the address, because a silence (silences.ts) has begun or ended for it. */
+  /** Reconcile the address, because a reason not to answer for it (a silence, silences.ts) has begun, been renewed or ended. */
   | { readonly do: 'review'; readonly address: Ip }
   /** Report an IP conflict or, if `machine` is undefined, its end. */
   | {

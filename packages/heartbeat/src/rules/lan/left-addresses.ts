@@ -1,6 +1,9 @@
 /**
  * Exchanges the "left" addresses: those that an owner holds but leaves to another machine, because of an IP conflict or a rival. The
  * owner's heartbeats name them in turn, so that the next owner checks them before it announces, and so that the others know who answers.
+ *
+ * A rival is another speaker that answers for the address (rivals.ts). Our own left addresses are read from the silences: the reasons why
+ * this node does not answer for an address that it owns.
  */
 import type { Ip, Mac } from '@clarion/inet'
 import type { Heartbeat, LeftAddress } from '../../wire/heartbeat.ts'
@@ -12,7 +15,9 @@ import type { Silences } from './silences.ts'
 
 export class LeftAddresses {
   readonly #silences: Pick<Silences, 'in'>
+  /** The reports of other speakers, by address and link. */
   readonly #heard = new Map<Ip, Map<number, { readonly mac: Mac; readonly until: number }>>()
+  /** For each link, the position in our own left addresses at which the next heartbeat continues. */
   readonly #turns = new Map<number, InTurn<Ip>>()
 
   constructor(silences: Pick<Silences, 'in'>) {
@@ -28,6 +33,7 @@ export class LeftAddresses {
   /** Records the left addresses of a heartbeat. Only those in the `table` are kept, which bounds the memory. */
   hear(link: number, { left, holdCount, intervalMs }: Heartbeat, table: Pick<ReadonlySet<Ip>, 'has'>, now: number): void {
     for (const { address, mac } of left ?? []) {
+      // The sender names MAX_IN_PART addresses in a heartbeat, so it may need holdCount / MAX_IN_PART intervals to repeat this one.
       const until = now + LEFT_LASTS_MS + (SILENT_AFTER_INTERVALS + holdCount / MAX_IN_PART) * intervalMs
       if (table.has(address)) this.#heard.set(address, (this.#heard.get(address) ?? new Map()).set(link, { mac, until }))
     }

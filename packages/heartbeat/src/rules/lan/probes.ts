@@ -14,6 +14,10 @@
  *
  * Two announcements a second get through even while probes fill the budget. After a takeover of so many addresses that it has exceeded the
  * limit anyway, nothing waits for this budget.
+ *
+ * The budget is a count of the frames sent in the last second. Probes of the rules in this folder are queued with `want`, and leave through
+ * `takeDue`. Other frames are sent by their callers, which ask `take` or `roomAt` first. Kernel probes test whether a silent speaker's node
+ * lives (kernels.ts), and "leaves" are the switches of an EVPN fabric.
  */
 import type { Ip, Mac } from '@clarion/inet'
 import { LATE_ANNOUNCEMENT_MS, LONG_AGO, PROBE_SPACING_MS, PROBE_WINDOW_MS } from '../timing.ts'
@@ -21,7 +25,10 @@ import { LATE_ANNOUNCEMENT_MS, LONG_AGO, PROBE_SPACING_MS, PROBE_WINDOW_MS } fro
 /** The index of a link, or all links. */
 export type Scope = number | 'all'
 
-/** The purposes of probes, from the highest priority to the lowest, each with its pace (a key of PROBE_SPACING_MS). */
+/**
+ * The purposes of probes, from the highest priority to the lowest, each with its pace (a key of PROBE_SPACING_MS). A pace sets the spacing
+ * and the batch size. Only `routine` waits for the budget.
+ */
 const PACES = {
   new: 'new', // No speaker has answered for the address yet.
   rival: 'contested', // Another speaker may answer for the address.
@@ -37,12 +44,15 @@ export type Purpose = keyof typeof PACES
 type Pace = (typeof PACES)[Purpose]
 
 const PURPOSES: readonly string[] = Object.keys(PACES)
+/** One `Probe` of each pace has at most this many addresses. */
 export const PROBES_AT_ONCE: Readonly<Record<Pace, number>> = { new: 25, contested: 100, taken: 20, routine: 1 }
 /** A frame of each kind waits while the last second has this many frames. The table at the top of the file explains them. */
 const MAX_IN_WINDOW = { kernel: 12, gateway: 12, reminder: 11, routine: 9, repetition: 8, test: 6 } as const
+/** Replaces the limit of a reminder or repetition once no announcement has been sent for LATE_ANNOUNCEMENT_MS. */
 const MAX_BEFORE_LATE_ANNOUNCEMENT = 13
 /**
- * Up to this many addresses can stay within a switch's limit. With more, their frames exceed it anyway, and are not kept within the budget.
+ * A switch's usual limit of ARP frames per second. A batch of more addresses exceeds that limit whatever we do, so it is not counted
+ * against the budget, and goes out at its own pace.
  */
 const FEW = 15
 
@@ -63,9 +73,11 @@ interface Lane {
   readonly scope: Scope
   /** The addresses with their due times. All addresses of a lane wait equally long, so the earliest is first. */
   readonly waiting: Map<Ip, number>
+  /** The earliest time for the lane's next batch. It is ignored at the routine pace, which all lanes of a link share. */
   nextAt: number
 }
 
+/** A frame that counts against the budget. `urgent` is a queued probe of any pace but `routine`. */
 interface Sent {
   readonly scope: Scope
   readonly kind: 'kernel' | 'gateway' | 'test' | 'routine' | 'urgent' | 'announcement'
@@ -73,6 +85,7 @@ interface Sent {
 }
 
 export class Probes {
+  /** Sorted by priority, so that an earlier lane gets the room in the budget first. */
   #lanes: readonly Lane[] = []
   /** The frames of the last second that count against a budget, the oldest first. */
   #sent: readonly Sent[] = []
@@ -174,6 +187,7 @@ export class Probes {
     return this.#sent.findLast((sent) => sent.kind === kind && sharesLink(sent.scope))?.at ?? LONG_AGO
   }
 
+  /** Records a frame, and drops those older than a second. An urgent probe is not recorded if FEW frames are there already. */
   #count(sent: Sent): void {
     const isSurplus = sent.kind === 'urgent' && findRoom(this.#sent, sent.scope, FEW) > sent.at
     if (!isSurplus) this.#sent = [...this.#sent.filter(({ at }) => sent.at - at < PROBE_WINDOW_MS), sent]
@@ -193,6 +207,7 @@ export class Probes {
 /** Returns the time from which each link of the scope has fewer than `max` of these frames within the last second. */
 function findRoom(frames: readonly Sent[], scope: Scope, max: number): number {
   const scopes = scope === 'all' ? new Set(frames.map((sent) => sent.scope)) : [scope]
+  // There is room again once the `max`-th newest frame is a second old.
   const fullSince = (link: Scope): number =>
     frames.filter((sent) => sent.scope === link || sent.scope === 'all').at(-max)?.at ?? LONG_AGO
   return Math.max(LONG_AGO, ...Array.from(scopes, fullSince)) + PROBE_WINDOW_MS

@@ -13,12 +13,15 @@ interface Machine {
    * Whether the machine has announced one of our addresses. A proxy only answers, whereas another cluster with the same pool announces too.
    */
   announces: boolean
+  /** When this record expires. Each answer or announcement extends it. */
   until: number
 }
 
 export class Proxies {
+  /** The machine that was heard longest ago comes first, and is evicted first. */
   readonly #machines = new Map<Mac, Machine>()
 
+  /** Whether the machine counts as a proxy. */
   has(mac: Mac, now: number): boolean {
     const machine = this.#find(mac, now)
     return machine !== undefined && !machine.announces && machine.services.size > MAX_SERVICES_OF_HOST

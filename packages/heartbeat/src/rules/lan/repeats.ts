@@ -5,12 +5,16 @@
  * A node announces its addresses again when a carrier, a member, the gateway or any frame is back, when its MAC changes, when a member that
  * does not hear it has announced them, and when gossip loses a speaker whose heartbeats do not arrive. With thousands of addresses, those
  * that clients have just requested go first (requested.ts).
+ *
+ * To "correct" is to announce against another node of this cluster. To "defend" is to announce against a machine that sends no heartbeats.
+ * A member is another interface that sends heartbeats on the link.
  */
 import type { Ip } from '@clarion/inet'
 import { DEFEND_EVERY_MS } from '../timing.ts'
 import type { ConflictPolicy, Emit } from './facts.ts'
 
 interface Defence {
+  /** The address is not defended again before this time. */
   readonly until: number
   /** The other machine has announced the address again meanwhile, so another defence follows at `until`. */
   isDueAgain: boolean
@@ -19,7 +23,7 @@ interface Defence {
 export class Repeats {
   readonly #policyAgainstHost: (address: Ip) => ConflictPolicy | undefined
   readonly #emit: Emit
-  /** The last defence of each address, the oldest first. */
+  /** The last defence of each address. All last equally long, so the order of insertion is that of expiry, on which `tick` relies. */
   readonly #defences = new Map<Ip, Defence>()
 
   /** `policyAgainstHost` returns undefined unless a machine outside the cluster has the address. */

@@ -10,6 +10,9 @@
  * A rival must be known to be a speaker: by gossip's metadata, heartbeats, a signed probe, or its node address. A printer or a proxy is no
  * rival. An address is checked before we answer if it seems vacant while a living candidate is not heard, or if the kernel of its previous
  * owner still answers.
+ *
+ * To "hold" an address is to own it on this link. A "silence" (silences.ts) is a reason not to answer for a held address; the diagram shows
+ * the two that this file sets. A "claim" is another machine's announcement. A "sample" is the periodic probe of a few addresses in turn.
  */
 import { familyOf, type Ip, type Mac } from '@clarion/inet'
 import {
@@ -54,10 +57,12 @@ export class RivalPolicy {
   readonly #deps: LanDeps
   /** For each address, since when both a rival and this node have been answering. */
   readonly #contestedSince = new Map<Ip, number>()
+  /** The held addresses, and below them the silent ones, in their turns for the samples. */
   readonly #held: InTurn<Ip>
   readonly #silent: InTurn<Ip>
   /** Probe results with unknown MACs. They wait until the probes of the speakers' node addresses have shown whose MACs these are. */
   readonly #unidentified: (readonly [Probe, ProbeAnswers])[] = []
+  /** Until this time the link counts as having rivals, because one has recently answered. */
   #hasRivalsUntil = LONG_AGO
   /** Until when the probes of all held addresses, which the discovery of a rival starts, are still under way. */
   #sweptUntil = LONG_AGO
@@ -160,6 +165,7 @@ export class RivalPolicy {
     return hasUnheard || hasStrangers() || (speakers.isAlone && this.#mayHaveRival(address))
   }
 
+  /** Whether gossip says that the node sends heartbeats, although it is not part of our election on this link. */
   #isUnheardMember(node: string): boolean {
     const { speakers, answerers } = this.#deps
     return speakers.sendsHeartbeats(node) === true && answerers.isUncounted(node, this.#link)
@@ -189,6 +195,7 @@ export class RivalPolicy {
     })
   }
 
+  /** Whether the answerer competes with this link. A better link of this node does. A speaker that lacks the IPv6 that we have does not. */
   #isRival(address: Ip, other: Answerer): boolean {
     if (other.kind !== 'Own') return other.kind === 'Rival' && this.#onlyWithIpv6(address, other) !== 'we'
     return this.#betterLinks(address).some((link) => this.#deps.links.at(link)?.mac === other.mac)
@@ -218,8 +225,10 @@ export class RivalPolicy {
     const { election, links, table, ids } = this.#deps
     const { kind, mac, node } = rival
     if (kind === 'Own') return 0
+    // We never yield to a node that is no candidate.
     if (node !== undefined && table.get(address)?.candidates.includes(node) !== true) return Number.POSITIVE_INFINITY
     if (this.#onlyWithIpv6(address, rival) === 'rival') return 0
+    // We are not answering, so the clients use the rival.
     if (this.#silences.has(address) && !this.#mayServeBetter(address, rival)) return 0
     const isRivalBetter =
       node === undefined ? mac < (links.at(this.#link)?.mac ?? '') : election.betterCandidates(address).includes(ids.idOf(node))
@@ -265,6 +274,7 @@ export class RivalPolicy {
     for (const [address, { until }] of this.#silences) if (until - now < SILENCE_SLACK_MS) this.#probe(address, now)
   }
 
+  /** Silences the address for `forMs`, and probes it. If no rival answers, the silence expires and this node answers. */
   #check(address: Ip, forMs: number, now: number): void {
     this.#deps.silences.renew(address, this.#link, { why: 'BeingChecked', until: now + forMs })
     this.#probe(address, now)
@@ -296,6 +306,7 @@ export class RivalPolicy {
     const { random, silences, repeats } = this.#deps
     const wasAnswering = !this.#silences.has(address)
     this.#noteRivals(wasAnswering, now)
+    // A random head start separates two nodes that have got the same delay.
     const since = this.#contestedSince.get(address) ?? now - (random() * YIELD_DELAY_STEP_MS) / 3
     const winner = rivals.find((rival) => now - since >= this.#yieldDelayMs(address, rival))
     this.#contestedSince.set(address, since)
@@ -335,7 +346,7 @@ export class RivalPolicy {
 
   /**
    * Handles a probe that no rival has answered. A frame may be lost, so a silence ends only after further probes. Their duration is random,
-   * which separates two nodes that have both yielded.
+   * which separates two nodes that have both yielded. If we had yielded the address, the rival's MAC is added to `missed`.
    */
   #noteFree(address: Ip, missed: Set<Mac>, now: number): void {
     const silence = this.#silences.get(address)

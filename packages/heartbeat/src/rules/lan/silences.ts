@@ -1,10 +1,22 @@
-/** A silence is a reason why this node does not answer for an address that it holds. Each one expires unless new evidence renews it. */
+/**
+ * A silence is a reason why this node does not answer for an address that it holds. Each one expires unless new evidence renews it.
+ *
+ * To "hold" an address is to be its owner. So a silence is deliberate, and has nothing to do with missing heartbeats. rivals.ts and
+ * conflicts.ts set silences, and lan.ts turns each change into a `review` effect, on which the speaker stops or starts answering.
+ */
 import type { Ip, Mac } from '@clarion/inet'
 import { BETWEEN_CHANGES_MS, BETWEEN_SEARCHES_MS, LONG_AGO } from '../timing.ts'
 import type { Scope } from './probes.ts'
 
+/** One call of `takeChanges` returns at most this many addresses. */
 const CHANGES_AT_ONCE = 20
 
+/**
+ * `until` is when the silence expires. The reasons are:
+ * - BeingChecked: a probe must first show that nobody else answers.
+ * - AddressConflict: a machine outside the cluster has the address, and we yield to it.
+ * - OtherSpeakerAnswers: another speaker, or a better NIC of this node, answers with `mac`.
+ */
 export type Silence = { readonly until: number } & (
   | { readonly why: 'BeingChecked' }
   | { readonly why: 'AddressConflict'; readonly mac: Mac }
@@ -17,19 +29,24 @@ const NONE: ReadonlyMap<Ip, Silence> = new Map()
 export class Silences {
   readonly #scopes = new Map<Scope, Map<Ip, Silence>>()
   readonly #changed = new Set<Ip>()
+  /** The earliest time for the next batch of changes. */
   #changesAt = LONG_AGO
+  /** When to look for expired silences next. */
   #searchAt = Number.POSITIVE_INFINITY;
 
+  /** Returns the silences of exactly this scope. Those of a link do not include those for all links. */
   in(scope: Scope): ReadonlyMap<Ip, Silence> {
     return this.#scopes.get(scope) ?? NONE
   }
 
+  /** Returns all silences that apply to the address on the link. */
   of = (address: Ip, link: number): readonly Silence[] =>
     [this.in(link).get(address), this.in('all').get(address)].filter((silence) => silence !== undefined)
 
   /** Whether a silence of the address has changed, and `takeChanges` has not returned it yet. */
   isPending = (address: Ip): boolean => this.#changed.has(address)
 
+  /** Starts a silence, or replaces the one that the address has in this scope. */
   renew(address: Ip, scope: Scope, silence: Silence): void {
     this.#scopes.set(scope, (this.#scopes.get(scope) ?? new Map()).set(address, silence))
     this.#changed.add(address)

@@ -2,6 +2,10 @@
  * Verifies that one link's LAN has learnt of a takeover. An announcement may be lost, and a switch may keep answering for the previous
  * owner. So one of the other speakers probes the address as a client would. If a wrong MAC answers, that speaker's heartbeats report it,
  * the owner announces again, and the check is repeated.
+ *
+ * Each speaker plays both roles:
+ * - As the checker: `noteLinkOwner` queues a takeover, `tick` queues its probe, `hearAnswers` evaluates it, and `addTo` sends the report.
+ * - As the owner: `hearResult` receives that report.
  */
 import type { Ip } from '@clarion/inet'
 import type { Heartbeat, IgnoredAnnouncement, NodeId } from '../../wire/heartbeat.ts'
@@ -11,7 +15,7 @@ import type { LanDeps } from './deps.ts'
 import type { ProbeAnswers } from './facts.ts'
 import type { Probe } from './probes.ts'
 
-/** A takeover is checked at most this often. If a wrong MAC has answered every time, the owner reports its announcement as ignored. */
+/** A takeover is checked at most this many times. If a wrong MAC has answered every time, the owner reports its announcement as ignored. */
 const MAX_CHECKS = 3
 /** One tick looks at up to this many takeovers. That is cheap, because most of them are for other speakers to check. */
 const MAX_PER_TICK = 500
@@ -19,8 +23,11 @@ const MAX_PER_TICK = 500
 const MAX_UNSENT_REPORTS = 200
 
 interface Takeover {
+  /** The node that has taken the address on this link. */
   readonly linkOwner: NodeId
+  /** When the next check is due. */
   readonly at: number
+  /** How many checks have been evaluated. */
   readonly checks: number
   /** How many of the checks a wrong MAC has answered. */
   readonly ignored: number
@@ -30,8 +37,12 @@ export class TakeoverCheck {
   readonly #link: number
   readonly #deps: LanDeps
   readonly #self: NodeId
+  /** The last known owner of each address, by which a takeover is noticed. */
   readonly #linkOwners = new Map<Ip, NodeId>()
-  /** The takeovers that wait for their next check, in the order in which they were queued. */
+  /**
+   * The takeovers that wait for their next check, in the order in which they were queued. Only the first one's time is watched, so a first
+   * check that is queued behind a repeated one may be up to 0.5 s late.
+   */
   readonly #waiting = new Map<Ip, Takeover>()
   /** The takeovers whose probe is queued or waits for its answers. */
   readonly #probed = new Map<Ip, Takeover>()
@@ -81,6 +92,7 @@ export class TakeoverCheck {
     }
   }
 
+  /** Evaluates a probe. A takeover whose owner is no longer heard is dropped. */
   hearAnswers({ addresses }: Probe, answers: ProbeAnswers, now: number): void {
     const heard = new Set(this.#deps.election.heardOn(this.#link).map(({ node }) => node))
     for (const address of addresses) {
@@ -101,6 +113,7 @@ export class TakeoverCheck {
     const isVerified = all.length > 0 && wrong === undefined
     if (!isVerified && checks < MAX_CHECKS)
       this.#waiting.set(address, { ...takeover, at: now + VERIFY_AGAIN_MS, checks, ignored })
+    // If the owner deliberately leaves the address to another machine, that machine's answer is no fault.
     const isLeft = left.machineOf(address, this.#link, now) !== undefined
     if (wrong !== undefined && !isLeft) this.#report({ address, mac: wrong.mac, times: ignored }, linkOwner)
   }
@@ -118,6 +131,7 @@ export class TakeoverCheck {
   hearResult({ address, mac, times }: IgnoredAnnouncement, now: number): void {
     const { node, election, silences, answerers, repeats, emit } = this.#deps
     const link = this.#link
+    // A silence is a reason why this node deliberately does not answer for an address that it owns.
     const isAnswered = election.holdsOn(address).includes(link) && silences.of(address, link).length === 0
     if (!isAnswered || answerers.identify(address, mac, link, now).kind === 'Own') return
     repeats.correct(address, link, 'all')
