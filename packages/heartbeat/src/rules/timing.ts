@@ -56,7 +56,10 @@ export const VERDICT_EXPECTED_INTERVALS = 5
  * is outnumbered by silent nodes (side.ts).
  */
 export const GIVE_UP_AFTER_INTERVALS = 10
-/** A member counts as not hearing us once its heartbeats have failed to report ours for this long. */
+/**
+ * A member counts as not hearing us once its heartbeats have failed to report ours for this long. One whose heartbeats have just begun to
+ * arrive gets at least SILENT_AFTER_INTERVALS.
+ */
 export const LEFT_OUT_INTERVALS = 2
 /** A witness (another member that reports on a silent one) counts for this long after its last heartbeat. */
 export const WITNESS_FRESH_INTERVALS = 1.4

@@ -100,7 +100,8 @@ export interface AnnouncementSchedule {
   stop(link: string, address: Ip): void
   stopLink(link: string): void
   /**
-   * Returns the frames to send now, and counts them as sent. On a link that may not repeat, all but an address's first frame are skipped.
+   * Returns the frames to send now, and counts them as sent. A link that may not repeat sends only the requests to its router, and the first
+   * frame of each announcement, refresh or correction.
    */
   due(now: number, mayRepeat?: (link: string) => boolean): readonly DueAnnouncement[]
   /** Returns when to call `due` next, which may be in the past. Returns undefined if nothing is waiting. */
