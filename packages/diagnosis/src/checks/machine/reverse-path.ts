@@ -63,6 +63,6 @@ export function checkForwarding({ here, read, links, selections, usesBgp }: Mach
     if (value === undefined) return skipped(`${setting} cannot be read`)
     if (value.trim() !== '0') return ok(`the kernel forwards the packets of ${name}`)
     const line = `forwarding is off for ${name}, so clients do not reach pods, unless the service proxy uses eBPF or Open vSwitch`
-    return { ...note(line, `sysctl ${setting}=1. On OpenShift, set ipForwarding: Global`), name, line }
+    return { ...note(line, `on OpenShift set ipForwarding: Global, and elsewhere run: sysctl ${setting}=1`), name, line }
   })
 }
