@@ -123,7 +123,6 @@ const ROWS: readonly Omit<Row, 'is'>[] = [
       await site.remove(ADVERTISEMENT)
       await stage.lane.ask('DELETE', `/api/v1/namespaces/${NAMESPACE}/configmaps/clarion-kept-configuration`)
       await stage.lane.admin('DELETE', '/api/v1/namespaces/default/events')
-      // A machine that has been behind a router meanwhile has lost its route already.
       const setRoute = (how: string) =>
         [lan.client, lan.watcher].map(({ ns }) =>
           succeeds('ip', ['-n', ns, 'route', how, '192.0.2.128/30', 'via', lan.node('n1').ip]),

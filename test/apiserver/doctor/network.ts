@@ -23,8 +23,11 @@ export function configure({ ns }: Host, ...commands: readonly string[]): Heal {
   return () => ipBatch(ns, commands.map(reverse).reverse())
 }
 
-export const leaveLan = (host: Host, ...then: readonly string[]): Heal =>
-  configure(host, `address del ${host.ip}/24 dev eth0`, ...then)
+/** The reverse also restores the host's routes through the LAN, because the kernel deletes them with the address. */
+export function leaveLan(host: Host, ...then: readonly string[]): Heal {
+  const routes = run('ip', ['-n', host.ns, '-4', 'route']).match(/^\S+ via \S+/gm) ?? []
+  return configure(host, ...routes.map((route) => `route del ${route}`), `address del ${host.ip}/24 dev eth0`, ...then)
+}
 
 /** Moves the machine of `doctor` behind a router, whose firewall drops the packets that match. */
 export const behindRouter = (...dropped: readonly string[]): Row['arrange'] =>
@@ -43,7 +46,7 @@ export const behindRouter = (...dropped: readonly string[]): Row['arrange'] =>
     )
   }
 
-/** Routes the far network to one node. A machine that has left the LAN meanwhile has lost its route already. */
+/** Routes the far network to one node. */
 export function routeFarNetwork({ lan, stranger }: Site, name: string): Heal {
   const node = lan.node(name)
   const setRoutes = (how: string) =>
