@@ -4,6 +4,7 @@ import { type Explanation, needsFix } from '../../../packages/diagnosis/src/repo
 import { at, isPlainObject, type PlainObject, textAt } from '../../../packages/kinds/src/plain.ts'
 import { MERGE, SERVICES_AT } from '../support/lane.ts'
 import { type Advice, byHand, command, edit, type Fix, lookUp, nextTest } from './fix.ts'
+import { forwardOnAllNodes } from './network.ts'
 import { advertisement, endpoints, labelNodes, listServices } from './row.ts'
 import { NODES, type Place, type Site } from './site.ts'
 
@@ -62,12 +63,6 @@ async function addPods(site: Site, { service = '' }: Advice, nodes: readonly str
 
 const FORWARD = command(/\belsewhere run: (sysctl \S+\.forwarding=1)$/)
 
-/** The interface may be gone when the row ends, so `-e` lets sysctl ignore an unknown key. */
-async function forwardUntilRowEnds(site: Site, named: readonly string[], advice: Advice): Promise<void> {
-  await FORWARD.follow(site, named, advice)
-  site.afterRow(() => site.runCommand(advice.place, `${named[0]?.replace(/=1$/, '=0')} -e`))
-}
-
 const LOCAL = { externalTrafficPolicy: 'Local' }
 const SAME_NODE = { trafficDistribution: 'PreferSameNode' }
 
@@ -87,7 +82,7 @@ export const USUAL_ADVICE: readonly Fix[] = [
     site.apply({ apiVersion: 'v1', kind: 'Node', metadata: { name: node }, spec: { unschedulable: false } }),
   ),
   edit(/^Create an L2Advertisement for the pool\b/, (site) => site.apply(advertisement('extra', { ipAddressPools: ['extra'] }))),
-  { ...FORWARD, follow: forwardUntilRowEnds },
+  { ...FORWARD, follow: (site, named, advice) => FORWARD.follow(site, named, advice).then(() => forwardOnAllNodes(site)) },
   nextTest(/^let a second node (?:with a pod )?announce it: (clarion explain .*) shows why none may$/),
   byHand(/^run a speaker there\b/, 'a further node'),
   byHand(/\blet ARP pass in the switch\b/, 'a switch'),

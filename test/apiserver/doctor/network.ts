@@ -6,7 +6,7 @@ import { type Host, setSysctl } from '@clarion/lab/network/topology'
 import { METALLB_AT } from '../support/lane.ts'
 import { addRouter } from '../support/router.ts'
 import type { Heal, Row } from './row.ts'
-import type { Site } from './site.ts'
+import { NODES, type Site } from './site.ts'
 
 /** Pools in this network are not on the LAN. */
 export const FAR_NETWORK = '198.51.100.0/24'
@@ -45,6 +45,20 @@ export const behindRouter = (...dropped: readonly string[]): Row['arrange'] =>
       ...dropped.map((match) => faults.drop(`ip saddr 203.0.113.9 ${match}`)),
     )
   }
+
+/**
+ * All nodes forward until the row ends, because one that forwards makes the others look unhealthy.
+ * The speakers then start anew, because a speaker reports forwarding that was on and is off.
+ */
+export function forwardOnAllNodes(site: Site): void {
+  const setForwarding = (value: number) => site.lan.nodes.map(({ ns }) => setSysctl(ns, 'ipv4/ip_forward', value))
+  setForwarding(1)
+  site.afterRow(async () => {
+    await Promise.all(NODES.map(site.deletePod))
+    setForwarding(0)
+    await site.startSpeakers()
+  })
+}
 
 /** Routes the far network to one node. */
 export function routeFarNetwork({ lan, stranger }: Site, name: string): Heal {

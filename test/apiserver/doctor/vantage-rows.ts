@@ -2,10 +2,9 @@
 import { HTTP_PORT, UDP_PORT } from '@clarion/lab/cluster/manifests'
 import { serve } from '@clarion/lab/instruments/instruments'
 import { ipBatch, run } from '@clarion/lab/machine/run'
-import { setSysctl } from '@clarion/lab/network/topology'
 import { numberedNames } from '../support/stage.ts'
 import { byHand, nextTest } from './fix.ts'
-import { behindRouter, configure, leaveLan, peerWithRouter, together } from './network.ts'
+import { behindRouter, configure, forwardOnAllNodes, leaveLan, peerWithRouter, together } from './network.ts'
 import { addExtraPool, addShop, endpoints, type Heal, IN_EXTRA, pool, type Row, service } from './row.ts'
 import type { Site } from './site.ts'
 
@@ -28,12 +27,8 @@ const ROWS: readonly (Omit<Row, 'is'> & Partial<Row>)[] = [
     name: 'doctor runs on a node',
     from: 'node',
     says: FROM_INSIDE,
-    async arrange({ lan }) {
-      // A real node forwards to its pods, and `doctor` doubts one that does not.
-      const setForwarding = (value: number) => setSysctl(lan.node('n1').ns, 'ipv4/conf/eth0/forwarding', value)
-      setForwarding(1)
-      return () => setForwarding(0)
-    },
+    // A real node forwards to its pods, and `doctor` doubts one that does not.
+    arrange: async (site) => void forwardOnAllNodes(site),
   },
   { name: 'doctor runs in the controller’s pod', from: 'pod', says: FROM_INSIDE, arrange: changeNothing },
   { name: 'doctor runs as a user who may only read', from: 'viewer', says: WORKS, arrange: changeNothing },
