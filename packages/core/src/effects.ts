@@ -1,6 +1,12 @@
 /**
- * All writes to the cluster, as values called effects. A plan has a list of effects for each Service. They are performed in order, the
- * first refusal ends the list, and the Service is then planned again.
+ * The writes of the controller and the speakers to the cluster, as values called effects. This package only plans them, and `kube` performs
+ * them. A plan has a list of effects for each Service. They are performed in order, the first refusal ends the list, and the Service is
+ * then planned again.
+ *
+ * An AddressClaim ("claim") is the stored record of one address, and its "holders" are the Services that it lists. A release has three
+ * steps: the holder is "marked" with its Service's resourceVersion, the status is cleared, and the holder is removed. In a cooldown (phase
+ * Resting), a claim stays without a holder, and keeps the address for its last one. A "move" is an order of `clarion restore --move` on a
+ * claim.
  */
 
 import type { Ip } from '@clarion/inet'
@@ -107,6 +113,7 @@ export interface ClaimAddress {
   readonly sharing: Sharing | undefined
   /** The Service's ports on the address. The list is empty if the Service has no sharing key. */
   readonly ports: readonly PortText[]
+  /** The pool or reservation that the Service requests and that this address satisfies (addresses/met-request.ts). */
   readonly met?: MetRequest
 }
 
@@ -177,7 +184,10 @@ export interface OnlyIfAt {
   readonly onlyIfAt?: Pick<ServiceView, 'key' | 'resourceVersion'>
 }
 
-/** Deletes a claim in the phase Releasing. The preconditions are its uid, and the leaving holder with its mark (`whyNotFreed`). */
+/**
+ * Deletes a claim when its last holder leaves. As a rule the claim must be in the phase Releasing, with the expected uid, holder and mark
+ * (`whyNotFreed`).
+ */
 export interface DeleteClaim extends Freeing {
   readonly do: 'delete-claim'
 }
@@ -246,6 +256,7 @@ export interface WriteL2Status {
   readonly node: string
   readonly interfaces: readonly string[]
   readonly unanswered?: string | undefined
+  /** Why the addresses came to this node from another one. */
   readonly lastMove?: string | undefined
 }
 
@@ -258,6 +269,7 @@ export interface DeleteL2Status {
 /** Deletes the ServiceL2Statuses that former owners have left behind, for those of the Services that this node still answers for. */
 export interface DeleteFormerL2Statuses {
   readonly do: 'delete-former-l2-statuses'
+  /** The former owners. */
   readonly nodes: readonly string[]
   readonly services: readonly ServiceKey[]
 }
@@ -306,6 +318,9 @@ export interface WriteReservationStatus {
 export interface ReservedAddress {
   /** One address, or a range or CIDR as the reservation spells it. */
   readonly address: string
+  /**
+   * `Bound`: a Service that the reservation admits has the address. `HeldByOther`: another Service has it, or another reservation wins it.
+   */
   readonly state: 'Free' | 'Bound' | 'HeldByOther' | 'OutsidePools'
   readonly holder: ServiceKey | undefined
 }
@@ -342,9 +357,10 @@ export interface WriteConfigurationState {
   readonly warnings: readonly string[]
   /** The BGP sessions of a speaker. Each becomes a condition. */
   readonly sessions?: readonly SessionReport[] | undefined
+  /** What a speaker waits for on its node, if anything. */
   readonly wait?: SpeakerWait | undefined
   readonly health?: NodeHealth | undefined
-  /** The nodes that a speaker reports as lost. */
+  /** The nodes whose heartbeats a speaker no longer hears, for early marking (mark/lost-nodes.ts). */
   readonly lostNodes?: readonly string[] | undefined
   /** The speaker sees no gossip Secret. The controller has no permission to read that Secret, so it learns of the lack only here. */
   readonly lacksGossipSecret?: boolean | undefined
@@ -352,7 +368,7 @@ export interface WriteConfigurationState {
   readonly unanswered?: ReadonlyMap<ServiceKey, string> | undefined
   /** The Services for which the cluster refuses a write of the controller, with the server's reason. */
   readonly refusedWrites?: ReadonlyMap<ServiceKey, string> | undefined
-  /** The living nodes that a controller with early marking cannot reach. */
+  /** The living nodes that the controller cannot probe, so that it could not mark their pods early (mark/blocked-nodes.ts). */
   readonly blockedNodes?: readonly string[] | undefined
 }
 
@@ -373,8 +389,8 @@ export interface KeepConfig {
 }
 
 /**
- * Records the existing BGPPeers as dormant, so that speakers do not dial them until an operator asks for it. This happens only if the
- * stored copy of the configuration was written by a Clarion without BGP.
+ * Records the existing BGPPeers as dormant, so that speakers do not dial them until an operator asks for it, because another program may
+ * serve them. This happens only if the stored copy of the configuration was written by a Clarion without BGP.
  */
 export interface ListDormantPeers {
   readonly do: 'list-dormant-peers'

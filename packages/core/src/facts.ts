@@ -1,7 +1,7 @@
 /**
- * The "facts": read-only views of the cluster's objects, which are all that the rules may look at. The package `kube` parses each object
- * once, and fills in the API server's defaults. A view keeps only what some rule reads, because a speaker has one for each LoadBalancer
- * Service in its memory.
+ * The "facts": read-only views of the cluster's objects, which are all that the pure functions of this package ("the rules") may look at.
+ * The package `kube` parses each object once, and fills in the API server's defaults. A view keeps only what some rule reads, because a
+ * speaker has one for each LoadBalancer Service in its memory.
  */
 import type { Cidr, Family, Ip } from '@clarion/inet'
 import type { BgpConfig } from './config/bgp/bgp-config.ts'
@@ -28,6 +28,7 @@ export interface ServiceView {
   readonly loadBalancerClass: string | undefined
   /** The families of the Service's cluster IPs. The list is empty until the API server has assigned any. */
   readonly clusterFamilies: readonly Family[]
+  /** spec.clusterIPs. */
   readonly clusterIps?: readonly Ip[] | undefined
   /** spec.externalIPs: every node forwards packets for them to this Service. */
   readonly externalIps?: readonly Ip[]
@@ -40,7 +41,7 @@ export interface ServiceView {
   readonly unreadableIps: readonly string[]
   /** Some entry of the status has no ip, as with cloud load balancers that give a hostname. */
   readonly hasHostname?: true | undefined
-  /** Annotation metallb.io/ip-allocated-from-pool. */
+  /** The annotation metallb.io/ip-allocated-from-pool, which the controller writes together with the status. */
   readonly allocatedFromPool: string | undefined
   /**
    * The addresses that the Service had in the backup from which it was restored. The field is set only while it has no address yet, and
@@ -131,7 +132,10 @@ export interface EndpointView {
   readonly family?: Family | undefined
   /** Nodes with an endpoint that can serve, each once. */
   readonly servingNodes: readonly string[]
-  /** The number of ready endpoints on each of `servingNodes`. It is left out if each node has exactly one. */
+  /**
+   * The number of ready endpoints on the node at the same index of `servingNodes`. It is 0 if all of them terminate. The list is left out
+   * if each node has exactly one.
+   */
   readonly readyCounts?: readonly number[] | undefined
   /** Whether some endpoint without a nodeName can serve. */
   readonly servingElsewhere: boolean
@@ -148,7 +152,10 @@ export interface NodeView {
   readonly outOfService: boolean
   /** Taint node.cilium.io/agent-not-ready. Cilium also sets it during an update, while the node keeps forwarding. */
   readonly cniAgentNotReady?: true | undefined
-  /** The node's speaker reports a health problem that makes it rank last. This is no field of a Node: `nodesAsReported` sets it. */
+  /**
+   * The node's speaker reports a health problem, so that other nodes are preferred to it. This is no field of a Node object: it is added
+   * from that report, as in `nodesAsReported`.
+   */
   readonly mayNotForward?: true | undefined
   /** The node is cordoned. A drain begins so, and the node may be switched off soon. */
   readonly unschedulable: boolean
@@ -198,7 +205,10 @@ export interface PoolView {
    * free.
    */
   readonly usedByCluster?: readonly Cidr[] | undefined
-  /** The addresses of nodes that the pool contains by accident, each with its node. A restore does not give them to a Service. */
+  /**
+   * The addresses of nodes that the pool contains by accident, each with its node. As a rule, a restore does not give them to a Service
+   * (addresses/precedence.ts has the exceptions).
+   */
   readonly nodeIps?: ReadonlyMap<Ip, string> | undefined
   /** The pool never assigns IPv4 addresses that end in .0 or .255. */
   readonly avoidBuggyIps: boolean
@@ -207,7 +217,9 @@ export interface PoolView {
   /** How long a released address is kept for its last holder. Undefined means that it is free at once. */
   readonly cooldown: CooldownRule | undefined
   readonly order: PoolOrder
-  /** What speakers do if another machine answers for an address. Undefined means `warn`. */
+  /**
+   * What speakers do if another machine answers for an address. Undefined means `warn`, but `yield` for the address of a node's gateway.
+   */
   readonly conflict?: ConflictPolicy | undefined
   readonly netbox?: NetBoxRule | undefined
   /**
@@ -231,8 +243,8 @@ export interface NetBoxRule {
 export interface CooldownRule {
   readonly ms: number
   /**
-   * If true, no other Service gets the address during the cooldown. If false, another one gets it on request, or when no other address is
-   * free.
+   * If true, no other Service gets the address during the cooldown, unless it has the last holder's sharing key and backends. If false,
+   * another one gets it on request, or when no other address is free.
    */
   readonly strict: boolean
 }
@@ -285,11 +297,14 @@ export interface Configuration {
   readonly bgp: BgpConfig | undefined
 }
 
-/** An AddressClaim. It is named after its address, so Kubernetes accepts only one claim for each address. */
+/**
+ * An AddressClaim, the stored record of one address and of the Services that hold it ("holders"). It is named after its address, so
+ * Kubernetes accepts only one claim for each address.
+ */
 export interface ClaimView {
   readonly address: Ip
   readonly pool: string
-  /** The terms on which further Services may join. Undefined means that the claim has one holder, and no other may join. */
+  /** The terms on which further Services may join. Undefined means that none may. */
   readonly sharing: Sharing | undefined
   readonly holders: readonly Holder[]
   readonly phase: ClaimPhase
@@ -325,6 +340,7 @@ export interface Move {
   readonly overrides: readonly string[]
 }
 
+/** `Releasing`: the last holder is leaving, and nobody may join. `Resting`: the address is in cooldown, and has no holder. */
 export type ClaimPhase = 'Assigned' | 'Releasing' | 'Resting'
 
 /** The period for which a released address is kept for its last holder. Times are in milliseconds since the epoch. */
@@ -340,6 +356,7 @@ export interface Cooldown {
 export interface Sharing {
   /** The sharing key of the holders, which is never empty. */
   readonly key: string
+  /** The `backendKey` of the holders. */
   readonly backend: string
 }
 

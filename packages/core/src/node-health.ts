@@ -3,6 +3,7 @@
  * programs read it from the speaker's reports. A healthy node has no verdict.
  */
 
+/** The reasons for a verdict. `HEALTH_WORDS` below explains each. */
 export const HEALTH_REASONS = [
   'Isolated',
   'WaitsForCNIAgent',
@@ -68,6 +69,7 @@ const PROXY_MAY_RESTART =
 const IF_IPS_GATHER =
   'if the node serves anyway, set speaker.moveWhenUnhealthy=false, so that IPs do not gather on the other nodes'
 
+/** Returns the texts for a verdict. The message of a wait after a boot already says what follows from it. */
 export function describeHealth({ reason, effect }: NodeHealth): { readonly message: string; readonly remedy: string } {
   const [fault, remedy] = HEALTH_WORDS[reason]
   if (isBootWait(reason)) return { message: fault, remedy }

@@ -1,6 +1,9 @@
 import { familyOf, type Ip, ipToInt } from '@clarion/inet'
 
-/** A binary search: returns the index of the first item for which `isBefore` is false, or the length of the list if there is none. */
+/**
+ * A binary search: returns the index of the first item for which `isBefore` is false, or the length of the list if there is none. The items
+ * for which it is true must all come first.
+ */
 export function firstPlace<T>(sorted: readonly T[], isBefore: (item: T) => boolean): number {
   let low = 0
   let high = sorted.length
@@ -15,6 +18,7 @@ export function firstPlace<T>(sorted: readonly T[], isBefore: (item: T) => boole
 
 /** Returns the index at which `item` stands in a sorted list, or must be inserted. */
 export function placeIn<T>(sorted: readonly T[], item: T, compare: (a: T, b: T) => number): number {
+  // Identity is tested first, because `compare` may not return 0 for equal items, as with `compareIps`.
   return firstPlace(sorted, (other) => other !== item && compare(other, item) < 0)
 }
 

@@ -21,7 +21,7 @@ export interface Span {
   readonly last: bigint
 }
 
-/** Parses an address, a range or a CIDR. */
+/** Parses an address, a range or a CIDR. A result with the field `fault` is a failure. */
 export function parseSpan(entry: string): Span | AddressesFault {
   const ip = parseIp(entry)
   if (ip !== undefined) return spanOf(ip)
@@ -52,6 +52,7 @@ export function spanText({ family, first, last }: Span): string {
   const low = ipFromInt(first, family)
   if (first === last) return low
   const size = last - first + 1n
+  // A CIDR has a size that is a power of two, and begins at a multiple of that size.
   const isCidr = (size & (size - 1n)) === 0n && first % size === 0n
   return isCidr ? `${low}/${BITS[family] - (size.toString(2).length - 1)}` : `${low}-${ipFromInt(last, family)}`
 }
@@ -67,6 +68,7 @@ export function spansMeet(a: Span, b: Span): Span | undefined {
   return a.family === b.family && first <= last ? { family: a.family, first, last } : undefined
 }
 
+/** Whether `a` ends before `b` begins. All of IPv4 comes before IPv6. */
 const isBefore = (a: Span, b: Span): boolean => (a.family === b.family ? a.last < b.first : a.family === 'ipv4')
 
 /** IPv4 before IPv6, then by the first address. */
@@ -75,7 +77,10 @@ export function compareSpans(a: Span, b: Span): number {
   return Number(a.first - b.first)
 }
 
-/** Returns the parts of the `sorted` spans that lie in `span`. The sorted spans must not overlap. */
+/**
+ * Returns the parts of the `sorted` spans that lie in `span`. They must be sorted by `compareSpans`, and must not overlap. Each part keeps
+ * the other fields of its span.
+ */
 export function spansWithin<T extends Span>(sorted: readonly T[], span: Span): readonly T[] {
   const from = firstPlace(sorted, (other) => isBefore(other, span))
   const to = firstPlace(sorted, (other) => !isBefore(span, other))

@@ -1,7 +1,8 @@
 /**
- * The controller's index of which Service has which address. It is derived from Services and claims, and updated by their watch events.
- * It also remembers "planned" addresses, which the allocator has chosen but whose claims no event has confirmed yet.
- * `rebuildAddressIndex` builds the same index from the facts alone.
+ * The controller's index of which Service has which address. It is derived from Services and claims, and updated by their watch events. An
+ * AddressClaim ("claim") is the stored record of one address, and lists the Services that hold it ("holders"). The index also remembers
+ * "planned" addresses, which the allocator has chosen but whose claims no event has confirmed yet. `rebuildAddressIndex` builds the same
+ * index from the facts alone.
  *
  * An address belongs to the holders of its claim. Without a claim it belongs to the Services that it is planned for. Without those it
  * belongs to the oldest Service whose status shows it, and to the Services that can share with that one (`occupancyOf`).
@@ -10,6 +11,9 @@
  * its next free address (pools/pool.ts).
  *
  * An edit of the pools keeps the state of each pool whose addresses are unchanged.
+ *
+ * A Service may also be "awaited": a claim from a backup keeps an address for it (restored-claims.ts). A "move" is an order of
+ * `clarion restore --move`, recorded on a claim, that sends Services back to that address. Each `now` is in milliseconds since the epoch.
  */
 import { type Family, familyOf, type Ip } from '@clarion/inet'
 import {
@@ -66,11 +70,13 @@ export class AddressIndex {
     this.constraints,
   )
   readonly #claimsByHolder = new ClaimsByService(({ holders }) => holders.map(({ service }) => service))
+  /** For each Service, the addresses whose moves send it there or evict it. */
   readonly #claimsByMover = new ClaimsByService(movedBy)
   /** The addresses whose claims came from a backup and still await a Service. */
   readonly #awaiting = new Set<Ip>()
   /** The LoadBalancer Services of our class. */
   readonly #services = new Map<ServiceKey, ServiceView>()
+  /** The reverse of the records' `plannedFor`. Every change must update both. */
   readonly #planned = new Map<ServiceKey, readonly Ip[]>()
   readonly #uses: Uses = {
     records: this.#records,
@@ -109,12 +115,13 @@ export class AddressIndex {
     return this.#waiting.forAddress
   }
 
-  /** Services that request an address which their status does not show. */
+  /** The Services that request a certain address, by annotation or spec.loadBalancerIP, which their status does not show. */
   get requesters(): ReadonlySet<ServiceKey> {
     return this.#requesters
   }
 
-  // Updates. Each `note…` method says what its result means.
+  // Updates. "Became free or shareable" below means that the caller should plan the `waiting` Services again. It includes more room in a
+  // quota, and the start or end of a cooldown.
 
   /**
    * Applies a new configuration, and returns the Services to plan again: those with an address in a changed pool, and all that wait.
@@ -128,8 +135,8 @@ export class AddressIndex {
   }
 
   /**
-   * Makes the addresses usable again that were avoided because their claims could not be read. Plan all Services afterwards. O(addresses
-   * in use)
+   * Makes the "hidden" addresses usable again, which were avoided because their claims could not be read (`noteUndone`). Plan all Services
+   * afterwards. O(addresses in use)
    */
   forgetHidden(): void {
     for (const [ip, { hidden }] of this.#records.entries()) if (hidden) this.#records.change(ip, { hidden: false })
@@ -146,6 +153,7 @@ export class AddressIndex {
     this.constraints.useQuotas(objects)
   }
 
+  /** Returns the addresses in use whose pool is changed, new or gone. */
   #rebuildPools(): readonly Ip[] {
     const dirty = this.#records.usePools(this.#config, this.constraints.reserved)
     this.#namespaces.usePools(this.#records.pools)
@@ -176,6 +184,7 @@ export class AddressIndex {
       if (after?.ips.includes(ip)) continue
       freed = this.#records.change(ip, { shownBy: without(this.#records.at(ip).shownBy, key) }) || freed
     }
+    // The sharing key, backends or ports may have changed, and with them who else can join the Service's addresses.
     if (before !== undefined && after !== undefined && sharesAlike(before, after)) return freed
     for (const ip of this.plannedOf(key)) freed = this.#records.refresh(ip) || freed
     for (const claim of this.claimsOf(key)) {
@@ -185,7 +194,10 @@ export class AddressIndex {
     return freed
   }
 
-  /** Records the claim of an address, or with undefined its deletion. Returns true if an address became free or shareable. */
+  /**
+   * Records the claim of an address, or with undefined its deletion. Returns true if an address became free or shareable, or if the claim's
+   * move has ended.
+   */
   noteClaim(ip: Ip, claim: ClaimView | undefined): boolean {
     const { claim: before, plannedFor } = this.#records.at(ip)
     this.#claimsByHolder.replace(before, claim)
@@ -219,7 +231,8 @@ export class AddressIndex {
   }
 
   /**
-   * Records the refusal that was reported for the Service, and what it waits for. Returns true if the refusal differs from the last one.
+   * Records the text of the Service's lasting events, such as a refusal, and what the Service waits for. Returns true if the text differs
+   * from the last one, so that the events must be recorded.
    */
   noteDecided(key: ServiceKey, refusal: string | undefined, waitsFor: WaitsFor): boolean {
     const service = this.#services.get(key)
@@ -250,7 +263,7 @@ export class AddressIndex {
     return this.#namespaces.pinnedTo(namespace)
   }
 
-  /** Returns the pool that may assign an address. */
+  /** Returns the pool that contains an address, unless avoidBuggyIPs leaves the address out. */
   poolAt(ip: Ip): Pool | undefined {
     return this.pools?.find(ip)?.pool
   }
@@ -260,6 +273,7 @@ export class AddressIndex {
     return whyNotShared(ip, this.#records.at(ip), service, () => this.#records.occupancyAt(ip))
   }
 
+  /** Returns the Services that must leave the address before this Service can hold it. */
   findInWay(ip: Ip, service: ServiceView): readonly ServiceKey[] {
     return findInWay(service, this.#records.occupancyAt(ip))
   }
@@ -269,8 +283,8 @@ export class AddressIndex {
   }
 
   /**
-   * Returns why the Service may not gain an address, or undefined if it may. A restore can decide that (precedence.ts). Otherwise NetBox,
-   * cooldowns, reservations and quotas do. Whether it can share with other users is the question of `whyNotHold`.
+   * Returns why the Service may not gain an address that is new to it, or undefined if it may. A restore can decide that (precedence.ts).
+   * Otherwise NetBox, cooldowns, reservations and quotas do. Whether it can share with other users is the question of `whyNotHold`.
    */
   whyNotGain(ip: Ip, service: ServiceView, now: number): Refusal | undefined {
     const precedence = this.precedenceAt(ip, service, now)
@@ -288,7 +302,7 @@ export class AddressIndex {
     return this.constraints.counts.whyNotGain(ip, pool, service.namespace, findStayingNamespaces(ip, this.#uses), replaced)
   }
 
-  /** Returns the refusal of a quota that keeps the Service from all free addresses of this pool and family, if there is one. */
+  /** Returns a refusal if a quota keeps the Service from all free addresses of this pool and family, or if its quotas are not known yet. */
   whyNoMore(pool: string, family: Family, service: ServiceView): Refusal | undefined {
     if (!this.constraints.hasQuotas) return undefined
     return this.constraints.counts.whyNotGainAny(pool, family, service.namespace, findReplaced(service, family, this.#uses))
@@ -301,10 +315,12 @@ export class AddressIndex {
     return named.filter((ip) => awaitsUntil(this.claimAt(ip), service, now) !== undefined)
   }
 
+  /** Returns the claims from a backup that still await a Service, whether or not their wait has expired. */
   awaitingClaims(): readonly ClaimView[] {
     return [...this.#awaiting].flatMap((ip) => this.claimAt(ip) ?? [])
   }
 
+  /** Returns the claims in cooldown that a restore or a move keeps for this Service. */
   restoredCooldownsOf(key: ServiceKey): readonly ClaimView[] {
     const claims = this.inCooldown.keptFor(key).flatMap((ip) => this.claimAt(ip) ?? [])
     return claims.filter(({ cooldown }) => cooldown?.isRestored)
@@ -316,8 +332,8 @@ export class AddressIndex {
   }
 
   /**
-   * Whether another Service holds the claim of the address, or is about to create it. The Service must then join the claim, not create
-   * it.
+   * Whether another Service holds the claim of the address, or is about to create it. The Service must then join the claim, not create it.
+   * Of several Services that are planned for an address without holders, the first in `plannedFor` creates or takes over the claim.
    */
   isClaimedByOthers(ip: Ip, key: ServiceKey): boolean {
     const { claim, plannedFor } = this.#records.at(ip)
@@ -381,6 +397,7 @@ export class AddressIndex {
    */
   #followMoves(claim: ClaimView): ReadonlySet<ServiceKey> {
     const reached = new Set(movedBy(claim))
+    // The loop also visits the keys that it adds to the Set.
     for (const key of reached) {
       const holders = this.#claimsByMover.of(key).flatMap((ip) => this.claimAt(ip)?.holders ?? [])
       for (const { service } of holders) reached.add(service)
@@ -414,6 +431,7 @@ export class AddressIndex {
     return keys.toSorted((a, b) => age(a).created - age(b).created || (age(a).uid < age(b).uid ? -1 : 1))
   }
 
+  /** Drops what was recorded for a Service that is deleted, replaced or no longer ours. Returns true if that frees a planned address. */
   #forget(key: ServiceKey): boolean {
     this.noteDecided(key, undefined, 'Nothing')
     return this.notePlanned(key, [])

@@ -1,6 +1,7 @@
 /**
- * The address plan: what each address of each pool is for. Commands, the page and the metrics all read it. Nothing is expanded, so an IPv6
- * /64 costs as much as a /24. A pool with one Service and one reservation has these stretches:
+ * The address plan: what each address of each pool is for. Commands, the web UI, the metrics and the sync with NetBox read it. It is a
+ * report, and has nothing to do with the allocator's `plan`. Nothing is expanded, so an IPv6 /64 costs as much as a /24. A pool with one
+ * Service and one reservation has these stretches:
  *
  *     192.0.2.128                 used       shop/web
  *     192.0.2.129-192.0.2.131     excluded   reservation printers
@@ -26,11 +27,13 @@ export interface Stretch extends Span {
   readonly services: readonly ServiceKey[]
   /** The reservation that the addresses belong to. A used address may have one too. */
   readonly reservation: Reservation | undefined
+  /** The index's record of the address. It is set only for the states `used` and `cool-down`. */
   readonly holding: Holding | undefined
 }
 
 /** An entry of spec.addresses. */
 export interface PlannedRange extends Span {
+  /** The entry as the operator typed it. */
   readonly written: string
   /** The stretches of the range, in order of address. */
   readonly stretches: readonly Stretch[]
@@ -46,7 +49,7 @@ export interface PoolPlan {
 export interface AddressPlan {
   /** The pools, in order of name. */
   readonly pools: readonly PoolPlan[]
-  /** The addresses in use that lie in no pool, as during a release hold. */
+  /** The addresses in use that lie in no pool, as when their pool was deleted and the controller holds back their release. */
   readonly outside: readonly Stretch[]
 }
 
@@ -71,6 +74,9 @@ function stretchOfHolding(holding: Holding, reserved: Reserved): Stretch {
   return { ...stretch, state: 'cool-down', services: claim.cooldown.for === undefined ? [] : [claim.cooldown.for] }
 }
 
+/**
+ * Divides a pool's ranges into stretches. `held` must be sorted. A held address comes first, then a reservation, then the cluster's use.
+ */
 function planPool(view: PoolView, held: readonly Stretch[], reserved: Reserved): PoolPlan {
   const ofCluster = (view.usedByCluster ?? []).map(spanOfCidr)
   const describe = (span: Span, state: AddressUse, reservation?: Reservation): readonly Stretch[] => {
@@ -149,7 +155,7 @@ export interface PlannedAddress {
   readonly stretch: Stretch
 }
 
-/** Returns undefined if no pool and no Service has the address. */
+/** Returns undefined if no pool offers the address and no Service has it. */
 export function lookUpAddress({ pools, outside }: AddressPlan, ip: Ip): PlannedAddress | undefined {
   const cutOut = (stretches: readonly Stretch[]) => spansWithin(stretches, spanOf(ip)).map((part) => ({ ...part, size: 1n }))
   for (const { view, ranges } of pools) {

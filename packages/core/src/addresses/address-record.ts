@@ -1,4 +1,8 @@
-/** Keeps a record for each address in use. Each change also updates the pools, the shared addresses, the cooldowns and the quotas. */
+/**
+ * The storage behind the AddressIndex: a record for each address in use. An address is in use if it has an AddressClaim, if a Service's
+ * status shows it, or if it is "planned": chosen for a Service whose claim is not written yet. Each change also updates the pools, the
+ * shared addresses, the cooldowns and the quotas.
+ */
 
 import { familyOf, type Ip } from '@clarion/inet'
 import type { ClaimView, Configuration, ServiceKey, ServiceView } from '../facts.ts'
@@ -14,7 +18,7 @@ const FREE: AddressRecord = { claim: undefined, shownBy: [], plannedFor: [], hid
 /** What the records need to know about the LoadBalancer Services of our class. */
 export interface KnownServices {
   serviceOf(key: ServiceKey): ServiceView | undefined
-  /** Whether a Service of this sharing group waits for an address. */
+  /** Whether a Service of this sharing group (same sharing key and backends) waits for an address. */
   isAwaited(sharingGroup: string): boolean
 }
 
@@ -22,6 +26,7 @@ export class AddressRecords {
   readonly #services: KnownServices
   readonly #constraints: Pick<Constraints, 'hasQuotas' | 'noteNamespaces'>
   readonly #records = new Map<Ip, AddressRecord>()
+  /** Where each recorded address lies in the pools. An address outside all pools has no entry. */
   readonly #positions = new Map<Ip, PoolPosition>()
   readonly shared = new SharedAddresses()
   /** The addresses in cooldown that no Service shows or is about to get. */
@@ -47,6 +52,7 @@ export class AddressRecords {
   /** Looks up an address in the new pools. Returns true if its Services must be planned again. */
   #placeInPools(ip: Ip, pools: Pools | undefined): boolean {
     const before = this.#positions.get(ip)
+    // An edit keeps the Pool object if its addresses are unchanged, and the address is then still marked as taken in it.
     if (before !== undefined && pools?.get(before.pool.name) === before.pool) return pools.hasChangedAllocation(before.pool)
     this.#positions.delete(ip)
     this.#take(ip)
@@ -59,6 +65,7 @@ export class AddressRecords {
     return this.#records.get(ip) ?? FREE
   }
 
+  /** Returns the Services that rightfully use the address, and their ports. */
   occupancyAt(ip: Ip): Occupancy {
     return this.shared.occupancyAt(ip) ?? occupancyOf(this.at(ip), this.#services.serviceOf)
   }
@@ -114,7 +121,9 @@ export class AddressRecords {
     return after?.group !== undefined && (wasReleasing || mayAdmitMore(before, after)) && this.#services.isAwaited(after.group)
   }
 
-  /** Whether any user of the address has a sharing key. Most addresses have none, and no occupancy is stored for them. */
+  /**
+   * Whether the claim or one of the address's Services has a sharing key. Most addresses have none, and no occupancy is stored for them.
+   */
   #mayBeShared({ claim, plannedFor, shownBy }: AddressRecord): boolean {
     const shares = (key: ServiceKey | undefined) => key !== undefined && (this.#services.serviceOf(key)?.sharingKey ?? '') !== ''
     return claim?.sharing !== undefined || shares(claim?.holders[0]?.service) || plannedFor.some(shares) || shownBy.some(shares)
@@ -135,6 +144,7 @@ export class AddressRecords {
     return pool !== undefined && this.#constraints.noteNamespaces(ip, pool, namespacesOf(before), namespacesOf(after))
   }
 
+  /** Marks the address as taken in its pool. The pool counts each call, so call it only once for each address and Pool object. */
   #take(ip: Ip): void {
     const position = this.#pools?.find(ip)
     if (position === undefined) return
@@ -164,6 +174,7 @@ export function namespacesOf(
   return keys.length === 0 ? NO_NAMESPACES : new Set(keys.filter(counts).map(namespaceOf))
 }
 
+/** Whether the address has a claim in cooldown (phase Resting), and no other use. */
 function isOnlyInCooldown({ claim, ...others }: AddressRecord): boolean {
   return claim?.phase === 'Resting' && isFree({ claim: undefined, ...others })
 }

@@ -1,18 +1,20 @@
 /**
- * The legal changes of an AddressClaim. Every write to a claim is a compare-and-swap that applies these rules to the claim as it is at
- * that moment. So Services that cannot share never hold one address, even if their plans were made from outdated facts.
+ * The legal changes of an AddressClaim, the stored record of one address and of the Services that hold it ("holders"). The code that
+ * performs a planned write applies these rules to the stored claim, and writes the result by compare-and-swap. So Services that cannot
+ * share never hold one address, even if their plans were made from outdated facts.
  *
- * A holder that gives up the address is first "marked" with the resourceVersion of its Service. A claim in cooldown (phase Resting) has
- * no holder, so no status is written from it. Such a claim keeps its uid while holders come and go, so the mark tells their releases
- * apart: a controller that was paused before it deleted the claim has an old mark, and is refused.
+ * A release has three steps: the holder is "marked" with the resourceVersion of its Service, the Service's status is cleared, and the
+ * holder is removed. The last step names the mark that it expects, in `since`. A claim in cooldown (phase Resting) has no holder, so no
+ * status is written from it. Such a claim keeps its uid while holders come and go, so only the mark tells their releases apart: a
+ * controller that was paused before it deleted the claim has an old mark, and is refused.
  *
- * The holders of a shared claim have one sharing key and the same backends, and no port twice. Each change of the holders is valid for
- * one version of the claim only, so two Services cannot join with one port at the same moment. Until a marked holder is removed, its
- * ports are taken, no status is written from it, and it cannot come back. A deleted Service needs no mark, because no status is written
- * for its uid again.
+ * The holders of a shared claim have one sharing key and the same backends, and no port twice. Each change of the holders is valid for one
+ * version of the claim only, so two Services cannot join with one port at the same moment. Until a marked holder is removed, its ports are
+ * taken, no status is written from it, and it cannot come back. A deleted Service (`onlyIfGone`) needs no mark, because no status is
+ * written for its uid again.
  *
- * A claim records ports and key as they were when it was written. If the owner edits the Service, the claim follows, or the Service
- * moves. Until then the ports of both count as taken.
+ * A claim records ports and key as they were when it was written. If a Service is edited, the claim follows, or the Service gets another
+ * address. Until then both the recorded and the present ports count as taken.
  */
 import type {
   ClaimAddress,
@@ -31,12 +33,16 @@ import { isSameRecord } from './met-request.ts'
 /** Limits the Services on one address, because they are all listed in one claim, and Kubernetes limits the size of an object. */
 export const MAX_HOLDERS = 1_000
 
+/** The new content of a claim, or a refusal if it has `why`. */
 export type Edited = ClaimChange | { readonly why: EffectRefusal; readonly message: string }
 
 export interface ClaimChange extends Pick<ClaimView, 'pool' | 'sharing' | 'holders'> {
   /** The claim was in cooldown, and returns to the phase Assigned. */
   readonly wakes?: boolean
-  /** The claim's move after this change. Null removes the move, and without this field it stays as it is. */
+  /**
+   * The claim's move (its order from `clarion restore --move`) after this change. Null removes the move, and without this field it stays as
+   * it is.
+   */
   readonly remainingMove?: Move | null
 }
 
@@ -55,6 +61,7 @@ export function editClaim(claim: ClaimView, edit: ClaimEdit): Edited {
     case 'leave-claim':
       return leave(claim, edit)
     case 'complete-claim':
+      // The content stays the same. A new object makes the caller write the claim, and each write adds the missing fields.
       return claim.isIncomplete === true ? { pool: claim.pool, sharing: claim.sharing, holders: claim.holders } : claim
   }
 }
@@ -68,6 +75,7 @@ function endCooldown(claim: ClaimView, edit: JoinClaim): Edited {
   return { pool: edit.pool ?? claim.pool, sharing: edit.sharing, holders: [holderFor(edit)], wakes: true }
 }
 
+/** Adds the Service to the holders, or updates its entry. A holder from a backup that `onlyIfGone` names is dropped. */
 function join(claim: ClaimView, edit: JoinClaim): Edited {
   const { serviceUid, service, ports, sharing, pool = claim.pool, onlyIfGone, endsMove } = edit
   const endedMove = endsMove && claim.move?.to.has(service) ? claim.move : undefined
@@ -101,11 +109,13 @@ function whyCannotShare(
   return port === undefined ? undefined : `port ${port} is already in use on ${claim.address}`
 }
 
+/** Removes a Service that has arrived from a move. Returns null if it was the last one, which ends the move. */
 function withoutService(move: Move, key: ServiceKey): Move | null {
   const to = new Map([...move.to].filter(([other]) => other !== key))
   return to.size === 0 ? null : { ...move, to }
 }
 
+/** Marks one of several holders. An only holder is refused, because it must set the whole claim to Releasing instead. */
 function markLeaving(claim: ClaimView, { claimUid, serviceUid, onlyIfAt }: MarkLeaving): Edited {
   const { own, others } = splitHolders(claim, serviceUid)
   if (claim.uid !== claimUid || own === undefined) return refuse(`the claim of ${claim.address} is another one now`)
@@ -145,7 +155,7 @@ export function whyNotFreed(
   const [holder] = holders
   if (uid !== claimUid) return `the claim of ${address} is another one now`
   if (move?.at !== moveAt) return `the move of ${address} has changed`
-  // No status is written for a holder from a backup, so its claim needs no mark.
+  // A holder from a backup has the uid of a Service that no longer exists. No status is written for it, so the phase Releasing is skipped.
   const needsNoMark = restoredAt !== undefined && onlyIfGone !== undefined && holders.length === 1
   if (phase !== 'Releasing' && !needsNoMark) return `the claim of ${address} is ${phase}, not Releasing`
   if (holder?.uid !== serviceUid) return `the claim of ${address} is another Service's by now`

@@ -1,6 +1,11 @@
 /**
- * The limits that operators set on assignments: reservations, quotas, and the addresses that NetBox has not opened yet. They only keep a
- * Service from gaining an address. A Service that already has one keeps it.
+ * The limits that operators set on assignments: reservations, quotas, and the addresses that NetBox has not opened yet. They keep a Service
+ * from gaining an address, and take none away. (A Service that requests a reservation by name does follow its addresses, but
+ * allocate/keep-addresses.ts decides that.)
+ *
+ * A "shared" pool has a range that other clusters use too. `clarion netbox` syncs it with NetBox, and excludes the addresses that are not
+ * recorded there for this cluster. A range is "unseen" until a sync has covered it. The reports of the syncs are stored on that exclusion,
+ * which is an AddressReservation.
  */
 import type { Family, Ip } from '@clarion/inet'
 import { matches } from '../config/selector.ts'
@@ -78,6 +83,7 @@ export class Constraints {
     if (reservation === undefined) return undefined
     const { name } = reservation
     if (!this.isFor(reservation, service)) return refusalBy(reservation, ip)
+    // A proposed address was chosen for spec.fromPool, but is not in the reservation's status yet.
     if (reservation.proposed.has(ip)) return { why: 'ReservationChoosing', reservation: name }
     return isExpired(reservation, now) ? { why: 'ReservationExpired', reservation: name } : undefined
   }
@@ -92,10 +98,12 @@ export class Constraints {
     const view = this.#usageFacts().pools?.get(pool)?.view
     if (!view?.isShared) return []
     const { seen, lastPass } = this.#reportOf(pool) ?? {}
+    // Releases before 0.7 do not list the covered ranges, so a successful sync of theirs is taken to cover the whole pool.
     const isFromEarlierRelease = seen === undefined && lastPass !== undefined && view.netbox !== undefined
     return isFromEarlierRelease ? [] : subtractSpans(joinSpans(view.cidrs.map(spanOfCidr)), parseSpans(seen))
   }
 
+  /** Returns the refusal NetBoxAwaited if no sync has covered the address yet. */
   whyUnseen(pool: string, ip: Ip): Refusal | undefined {
     const unseen = this.unseenIn(pool)
     return unseen.length > 0 && spansWithin(unseen, spanOf(ip)).length > 0 ? { why: 'NetBoxAwaited', pool } : undefined
@@ -129,6 +137,7 @@ export class Constraints {
   }
 }
 
+/** Returns the refusal for a Service that the reservation of `ip` does not admit. */
 export function refusalBy(reservation: Reservation, ip: Ip): Refusal {
   const { name, mode } = reservation
   if (mode === 'Static') return { why: 'AddressReserved', ip, reservation: name }

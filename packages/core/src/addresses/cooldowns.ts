@@ -6,9 +6,11 @@
  * The claim records when its cooldown ends, so no controller has to remember that. The time is by the wall clock: a wrong clock makes a
  * cooldown shorter or longer, but assigns no address twice.
  *
- * - Another Service gets an address in cooldown only if none of its pools has a free one, or on request. If the cooldown is strict, it
- *   never does.
+ * - Another Service gets an address in cooldown only if none of its pools has a free one, or on request. If the cooldown is strict, it does
+ *   not get it at all. Services that could share the address with its former holder do not count as others.
  * - The current annotation decides whether a cooldown is strict. The annotation at the time of the release decides how long it lasts.
+ *
+ * A restore from a backup and `clarion restore --move` also use cooldowns (`isRestored`), even in a pool that asks for none.
  */
 import { type Family, familyOf, type Ip } from '@clarion/inet'
 import type { ClaimView, Cooldown, CooldownRule, ServiceView } from '../facts.ts'
@@ -32,6 +34,7 @@ interface CooldownIndex {
 
 const NONE: readonly Ip[] = []
 
+/** The addresses that are in cooldown now. AddressRecords keeps it up to date. */
 export class CooldownAddresses {
   readonly #all = new Map<Ip, CooldownAddress>()
   /** The addresses by the Service or sharing group that they are kept for, in the order of their release. */
@@ -58,7 +61,10 @@ export class CooldownAddresses {
     return kept?.map(({ claim }) => claim.address).reverse() ?? NONE
   }
 
-  /** Returns the address of a pool that has been in cooldown longest, among those that pass `accepts`. O(log n) if the oldest passes. */
+  /**
+   * Returns the address of a pool that has been in cooldown longest, among those that pass `accepts`. O(log n) if the oldest passes. It
+   * also drops outdated entries from the heap.
+   */
   findOldest(pool: string, family: Family, accepts: (ip: Ip) => boolean): Ip | undefined {
     const heap = this.#byRelease.get(heapKey(pool, family))
     if (heap === undefined) return undefined
@@ -92,10 +98,12 @@ export class CooldownAddresses {
     const name = heapKey(pool.name, familyOf(ip))
     const heap = this.#byRelease.get(name) ?? new Heap<CooldownAddress>((a, b) => compareRelease(a, b) < 0)
     this.#byRelease.set(name, heap)
+    // At least half of the heap's entries are outdated by now, so they are dropped.
     if (heap.size > 2 * this.#all.size) heap.keep((entry) => this.#isCurrent(entry))
     heap.push(inCooldown)
   }
 
+  /** Whether a heap entry is still valid. `note` creates a new object each time, so identity tells. */
   #isCurrent(inCooldown: CooldownAddress): boolean {
     return this.#all.get(inCooldown.claim.address) === inCooldown
   }
@@ -117,8 +125,10 @@ function compareRelease(a: CooldownAddress, b: CooldownAddress): number {
   return a.cooldown.since - b.cooldown.since || compareIps(a.claim.address, b.claim.address)
 }
 
+/** Returns the keys of `#kept` for an address: its former holder and that Service's sharing group. */
 function beneficiariesOf({ claim, cooldown }: CooldownAddress): readonly string[] {
-  // A claim with a move still has the sharing key of the Service that had to leave, so the address is not kept for that group.
+  // A claim with an order of `clarion restore --move` still has the sharing key of the Service that had to leave, so the address is not
+  // kept for that group.
   return [cooldown.for, claim.move ? undefined : groupOfClaim(claim.sharing)].filter((whom) => whom !== undefined)
 }
 
@@ -151,9 +161,9 @@ export interface CooldownsToEnd {
 }
 
 /**
- * Finds the cooldowns to end: expired ones, those whose pool is gone or no longer asks for cooldowns, and the oldest ones of a pool that
- * has more than `max`. Set `inDoubt` if a pool may be missing only for a moment, so that its cooldowns run their full time. O(addresses
- * in cooldown)
+ * Finds the cooldowns to end: expired ones, those of addresses that may no longer cool down (`mayCoolDown`), as when their pool is gone,
+ * and the oldest ones of a pool that has more than `max`. Set `inDoubt` if a pool may be missing only for a moment, so that its cooldowns
+ * run their full time. O(addresses in cooldown)
  */
 export function cooldownsToEnd(index: CooldownIndex, now: number, inDoubt: boolean, max = MAX_IN_COOLDOWN): CooldownsToEnd {
   const isOver = ({ claim, cooldown }: CooldownAddress) =>
@@ -226,6 +236,7 @@ export class Heap<T> {
     for (const item of kept) this.push(item)
   }
 
+  /** Returns the index of the child of `at` that comes first. It lies beyond the end if `at` has no child. */
   #firstChild(at: number): number {
     const [left, right] = [this.#all[2 * at + 1], this.#all[2 * at + 2]]
     return left !== undefined && right !== undefined && this.#comesFirst(right, left) ? 2 * at + 2 : 2 * at + 1

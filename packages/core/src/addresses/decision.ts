@@ -1,4 +1,9 @@
-/** The types of one allocation: the request of a Service, the decision about it, and the refusals that explain a decision. */
+/**
+ * The types of one allocation: the request of a Service, the decision about it, and the refusals that explain a decision.
+ *
+ * An AddressClaim ("claim") is the stored record of one address and its Services. An address is "planned" once it is chosen for a Service,
+ * until its claim exists. allocate/decide.ts makes the decisions, and allocate/effects.ts turns them into writes.
+ */
 import type { Family, Ip } from '@clarion/inet'
 import type { PortText, ServiceKey, ServiceView } from '../facts.ts'
 import type { NotFor } from '../pools/service-allocation.ts'
@@ -16,7 +21,10 @@ export interface AllocationRequest {
   readonly ips: readonly Ip[]
   /** The reservation that the Service's addresses must come from, if it requests one and no exact addresses. */
   readonly reservation: Reservation | undefined
-  /** Why the request is unreadable, contradictory, or names something that the Service cannot use. It then keeps its present addresses. */
+  /**
+   * Why the request is unreadable, contradictory, or names something that the Service cannot use. It then gets no new address, but this
+   * alone takes none away.
+   */
   readonly invalid: Refusal | undefined
   /**
    * The Service's own addresses, in this order: claimed, planned, shown in its status, restored from a backup. Within the first three
@@ -24,11 +32,11 @@ export interface AllocationRequest {
    */
   readonly own: readonly Ip[]
   /**
-   * The addresses of a deleted Service of the same name, which claims, cooldowns or NetBox still record. They are preferred to all but
-   * `own`.
+   * The addresses of a deleted Service of the same name, which claims, cooldowns or NetBox still record. Within a pool, they are preferred
+   * to all but `own`.
    */
   readonly inherited: readonly Ip[]
-  /** The addresses that the Service has now, and must hand over to other Services in a move. */
+  /** The addresses that the Service has now, and must hand over to other Services because of `clarion restore --move`. */
   readonly leaves?: readonly Ip[]
   /** The current time, in milliseconds since the epoch. */
   readonly now: number
@@ -52,7 +60,15 @@ export interface Kept extends Held {
 /** The Service gets addresses that its status does not show yet. */
 export interface Granted extends Held {
   readonly decision: 'Granted'
-  /** Where the addresses come from. `Claimed` means that they were the Service's own already, and only its status did not show them. */
+  /**
+   * Where the addresses come from:
+   *
+   * - `Requested`, `FromPool`: the Service names them, or their pool.
+   * - `FromReservation`: a reservation that the Service names, or that binds it or its namespace.
+   * - `Automatic`: a pool with autoAssign.
+   * - `Additional`: a PreferDualStack Service keeps its address, and gets a second one.
+   * - `Claimed`: they were the Service's own already or in a backup, and only its status did not show them.
+   */
   readonly how: 'Requested' | 'FromPool' | 'FromReservation' | 'Automatic' | 'Additional' | 'Claimed'
   /** Why the Service could not keep the addresses that its status shows. */
   readonly lost: Refusal | undefined
@@ -60,12 +76,15 @@ export interface Granted extends Held {
   readonly additional: Refusal | undefined
 }
 
+/** The request of the Service cannot be met, or its writes are withheld. */
 export interface Refused {
   readonly decision: 'Refused'
   readonly refusal: Refusal
   /** The addresses that the Service keeps although its request cannot be met. It loses all others, unless the pools are unknown. */
   readonly ips: readonly Ip[]
+  /** The pool of `ips`, if it is known. */
   readonly pool: string | undefined
+  /** Why the Service could not keep the addresses that its status shows. */
   readonly lost: Refusal | undefined
 }
 
@@ -75,6 +94,7 @@ export interface Cleared {
   readonly why: 'NotLoadBalancer' | 'ServiceGone'
 }
 
+/** There is nothing to assign and nothing to free. */
 export interface NotOurs {
   readonly decision: 'NotOurs'
   readonly why: 'NotLoadBalancer' | 'OtherClass' | 'ServiceGone'
@@ -85,21 +105,23 @@ export interface NotOurs {
  * allocate/messages.ts.
  */
 export type Refusal =
-  | { readonly why: 'PoolsUnknown' } // no configuration was read yet
+  | { readonly why: 'PoolsUnknown' } // no valid configuration was read yet
   | { readonly why: 'NoPools' }
   | { readonly why: 'NoClusterIPs' }
   | { readonly why: 'NotEnoughClusterIPs'; readonly has: readonly Family[] }
   | { readonly why: 'RequestInvalid'; readonly message: string }
-  | { readonly why: 'NoAddress' }
+  | { readonly why: 'NoAddress' } // an empty list of addresses was checked
   | { readonly why: 'TooManyAddresses'; readonly ips: readonly Ip[] }
   | { readonly why: 'SameFamilyTwice'; readonly ips: readonly Ip[] }
   | { readonly why: 'UnreadableAddresses'; readonly texts: readonly string[] }
-  | { readonly why: 'FamilyMismatch'; readonly ips: readonly Ip[]; readonly wanted: IpFamilies }
-  | { readonly why: 'FamiliesChanged'; readonly ips: readonly Ip[]; readonly wanted: IpFamilies }
+  | { readonly why: 'FamilyMismatch'; readonly ips: readonly Ip[]; readonly wanted: IpFamilies } // the requested IPs have other families
+  | { readonly why: 'FamiliesChanged'; readonly ips: readonly Ip[]; readonly wanted: IpFamilies } // the present IPs have other families
   | { readonly why: 'UnknownPool'; readonly pool: string }
+  // The Service requests `pool` and `ips`, but those lie in the pool `home`.
   | { readonly why: 'PoolNotCompatible'; readonly ips: readonly Ip[]; readonly pool: string; readonly home: string }
   | { readonly why: 'OutsideEveryPool'; readonly ips: readonly Ip[] }
   | { readonly why: 'NotInOnePool'; readonly ips: readonly Ip[]; readonly pools: readonly string[] }
+  // `by` is undefined if `node` has the address, or if its claim cannot be read.
   | { readonly why: 'AddressTaken'; readonly ip: Ip; readonly by: ServiceKey | undefined; readonly node?: string }
   | { readonly why: 'AddressReleasing'; readonly ip: Ip; readonly by: ServiceKey | undefined }
   | { readonly why: 'AddressResting'; readonly ip: Ip; readonly until: number } // the Service requests an address in cooldown
@@ -117,25 +139,28 @@ export type Refusal =
   | { readonly why: 'PoolExhausted'; readonly pool: string; readonly wanted: IpFamilies }
   | { readonly why: 'PoolsExhausted'; readonly wanted: IpFamilies; readonly untried?: boolean } // untried: no pool even applies
   | { readonly why: NotFor; readonly pool: string }
-  | { readonly why: 'PoolChanged'; readonly from: string; readonly to: string }
+  | { readonly why: 'PoolChanged'; readonly from: string; readonly to: string } // the Service requests the pool `to`
   | { readonly why: 'AddressReserved'; readonly ip: Ip; readonly reservation: string }
+  // `closedByNetBox` is NetBox's reason, such as "recorded for printer".
   | { readonly why: 'AddressExcluded'; readonly ip: Ip; readonly reservation: string; readonly closedByNetBox?: string }
   | {
       readonly why: 'ReservationUnknown' | 'ReservationDenied' | 'ReservationExpired' | 'ReservationChoosing'
       readonly reservation: string
     }
   | { readonly why: 'ReservationExhausted'; readonly reservation: string; readonly wanted: IpFamilies }
-  | { readonly why: 'RequestContradicts'; readonly asked: string; readonly reservation: string }
+  | { readonly why: 'RequestContradicts'; readonly asked: string; readonly reservation: string } // `asked` is outside the reservation
   | QuotaRefusal
-  | { readonly why: 'NetBoxAwaited'; readonly pool: string }
-  | { readonly why: 'RestoreUnderWay'; readonly until: number; readonly isMoving?: true }
+  | { readonly why: 'NetBoxAwaited'; readonly pool: string } // a sync with NetBox must first open addresses of the pool
+  | { readonly why: 'RestoreUnderWay'; readonly until: number; readonly isMoving?: true } // isMoving: because of `clarion restore --move`
+  // The present `ips` are not the requested ones (`asked`), or lie outside the requested reservation.
   | { readonly why: 'RequestChanged'; readonly ips: readonly Ip[]; readonly pool: string; readonly asked: readonly Ip[] }
   | Withheld
 
 /** Why the writes for a Service are withheld for now, so that it stays as it is (allocate/release-guard.ts). */
 export type Withheld =
-  | { readonly why: 'FactsIncomplete' }
-  | { readonly why: 'PoolJustGone'; readonly because: string }
+  | { readonly why: 'FactsIncomplete' } // some objects cannot be read
+  | { readonly why: 'PoolJustGone'; readonly because: string } // a small loss of addresses is delayed, whatever its cause
+  // `count` Services would lose their addresses, until an operator confirms the `token`.
   | { readonly why: 'MassReleaseHeld'; readonly count: number; readonly token: string; readonly because: string }
   | { readonly why: 'OtherAllocatorActive' }
 
@@ -152,6 +177,7 @@ export function familiesOf(stack: IpFamilies): readonly Family[] {
   return stack === 'dual' ? ['ipv4', 'ipv6'] : [stack]
 }
 
+/** Tells a failure from a result. It relies on `why`, so do not use it on a Decision: Cleared and NotOurs have that field too. */
 export function isRefusal(value: unknown): value is Refusal {
   return typeof value === 'object' && value !== null && 'why' in value
 }

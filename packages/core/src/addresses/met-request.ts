@@ -1,13 +1,14 @@
 /**
- * A claim records which pool and reservation its holder requested while the address met that request. If the address later lies outside
- * them, the record shows that an operator has edited the pool or reservation, and not the Service (allocate/losses.ts).
+ * An AddressClaim records which pool and reservation its Service requested while the address met that request. If the Service still
+ * requests the same and the address now lies outside them, an operator must have edited the pool or reservation. Such a loss of an address
+ * is delayed or held back, unlike a move that the Service asks for (allocate/losses.ts).
  */
 import type { ClaimView, MetRequest, ServiceView } from '../facts.ts'
 
-/** The parts of the Service's present request that the address has met before. */
+/** Returns the parts of the Service's present request that the address has met before. A part that it has not met is undefined. */
 export function findMetRequest({ uid, request, allocatedFromPool }: ServiceView, claim: ClaimView | undefined): MetRequest {
   const recorded = claim?.holders.find((holder) => holder.uid === uid)?.met
-  // A Service that shares the address may have written another pool into the claim.
+  // The claim's own pool is not enough, because a Service that shares the address may have written another one there.
   const wasInPool = [recorded?.pool, claim?.pool, allocatedFromPool].includes(request.pool)
   return {
     pool: wasInPool ? request.pool : undefined,

@@ -1,4 +1,7 @@
-/** A Service that changes its address has two of one family for a moment. These functions let quotas count only the one that stays. */
+/**
+ * A Service that changes its address has two of one family for a moment. These functions let quotas count only the one that stays. They
+ * concern any change of address, not only `clarion restore --move`.
+ */
 import { type Family, familyOf, type Ip } from '@clarion/inet'
 import type { ServiceKey, ServiceView } from '../facts.ts'
 import type { Replaced } from '../reserve/quotas.ts'
@@ -6,7 +9,10 @@ import { type AddressRecords, namespacesOf } from './address-record.ts'
 
 export interface Uses {
   readonly records: Pick<AddressRecords, 'at' | 'poolOf'>
-  /** Returns the addresses that a Service has by a claim or a plan, or that are in cooldown for it since a restore. */
+  /**
+   * Returns the addresses that a Service has by an AddressClaim or by a decision that is not written yet, or that are in cooldown for it
+   * since a restore.
+   */
   givenTo(key: ServiceKey): readonly Ip[]
 }
 

@@ -1,4 +1,4 @@
-/** Labels of namespaces, and which pools are pinned to each. */
+/** The part of the AddressIndex that knows the labels of namespaces, and which pools their Services try first. */
 import type { Labels } from '../facts.ts'
 import type { Pool } from '../pools/pool.ts'
 import type { Pools } from '../pools/pools.ts'
@@ -23,6 +23,7 @@ export class Namespaces {
     this.#pinned.clear()
   }
 
+  /** Records the labels of a namespace, or with undefined its deletion. */
   note(name: string, labels: Labels | undefined): void {
     if (labels === undefined) this.#labels.delete(name)
     else this.#labels.set(name, labels)

@@ -1,4 +1,8 @@
-/** Which pool may assign an address, and which address of a pool or of a reservation comes next. */
+/**
+ * Which pool may assign an address, and which address of a pool or of a reservation comes next.
+ *
+ * These functions only look: an address counts as taken once the caller records it in the index.
+ */
 import type { Family, Ip } from '@clarion/inet'
 import type { Pool } from '../pools/pool.ts'
 import type { Reservation } from '../reserve/reservations.ts'
@@ -18,7 +22,8 @@ export function findAssignablePool(index: AddressIndex, ips: readonly Ip[]): Poo
 }
 
 /**
- * Returns the free address that a pool assigns next. A pool that is shared through NetBox assigns only addresses that a sync has covered.
+ * Returns the free address that a pool assigns next. A pool that other clusters share through NetBox assigns only from the ranges that a
+ * sync has covered. The others are "unseen".
  */
 export function findNextFree(index: AddressIndex, pool: Pool, family: Family): Ip | undefined {
   const unseen = index.constraints.unseenIn(pool.name)
@@ -33,8 +38,9 @@ export function findNextFree(index: AddressIndex, pool: Pool, family: Family): I
 }
 
 /**
- * Returns the lowest address of a reservation in a pool that the Service can hold, or why it may not gain that address. The scan passes
- * each address of the reservation that is in use, which is cheap because reservations are small or lightly used.
+ * Returns the lowest address of a reservation in a pool that the Service can hold, or why it may not gain that address. It returns
+ * undefined if there is no such address. The scan passes each address of the reservation that is in use, which is cheap because
+ * reservations are small or lightly used.
  */
 export function findLowestReserved(
   index: AddressIndex,
@@ -54,6 +60,7 @@ export function findLowestReserved(
   let inCooldown: Ip | undefined
   for (const span of spans) {
     for (const ip of pool.addressesIn(span)) {
+      // `isKept`: a person has entered data in the address's NetBox record, so this search takes it only on request.
       if (!isOpen(ip) || (reserved.isKept(ip) && !isRequested)) continue
       if (!index.inCooldown.get(ip)?.cooldown.isRestored) return index.whyNotGain(ip, service, now) ?? ip
       inCooldown ??= ip

@@ -6,7 +6,10 @@ import type { AddressIndex } from './address-index.ts'
 import type { AllocationRequest } from './decision.ts'
 import { isHeldBy } from './sharing.ts'
 
-/** Returns the addresses of the Service's claims. If it has no claim, as on the first start after MetalLB, those in its status count. */
+/**
+ * Returns the addresses of the AddressClaims that the Service holds and is not leaving. If there are none, as on the first start after
+ * MetalLB, those in its status count.
+ */
 export function assignedTo(index: AddressIndex, service: ServiceView): readonly Ip[] {
   const claimed = index.claimsOf(service.key).flatMap((claim) => (isHeldBy(claim, service) ? claim.address : []))
   return claimed.length > 0 ? claimed : service.ips
@@ -23,8 +26,10 @@ export function addressesFor(
   const claims = index.claimsOf(key)
   const claimed = claims.flatMap((claim) => (isHeldBy(claim, service) ? claim.address : []))
   const planned = index.plannedOf(key).toSorted(compareIps)
+  // Claims are listed by the Service's name, so those without its uid belong to a deleted Service of that name.
   const former = claims.flatMap(({ address, holders }) => (holders.some((holder) => holder.uid === uid) ? [] : address))
   const inCooldown = index.inCooldown.keptFor(key).filter((ip) => index.mayCoolDown(ip))
+  // `reserved.keptFor` has the addresses that NetBox records for this name, together with data that a person has entered.
   const inherited = [...former, ...inCooldown, ...index.constraints.reserved.keptFor(key)]
   const restored = index.restoredFor(service, now).filter((ip) => index.whyNotGain(ip, service, now) === undefined)
   const own = new Set([...claimed, ...planned, ...service.ips.toSorted(compareIps), ...restored])

@@ -7,6 +7,10 @@
  *     3  Restored   a restored claim names it
  *     4  Ordinary   cooldowns, reservations and quotas decide
  *
+ * A restored claim is an AddressClaim from a backup, which keeps its address for the Services that it names. An order of
+ * `clarion restore --move` (a "move") counts like one. Its `overrides` list what already stood against the address in the backup, and so
+ * does not block it now.
+ *
  * The holders of a claim are not checked here, because the claim itself keeps everyone else out (`whyNotShared`).
  *
  * Some small clusters give a Service a node's address on purpose. So row 1 ignores a node if the Service requests the address, or if the
@@ -37,7 +41,7 @@ export interface PrecedenceFacts {
   readonly records: Pick<AddressRecords, 'at' | 'occupancyAt' | 'poolOf' | 'pools'>
   readonly constraints: Constraints
   serviceOf(key: ServiceKey): ServiceView | undefined
-  /** Set by previews, which assume that the next sync with NetBox has happened and has changed nothing. */
+  /** Set by the previews of `clarion restore`, which assume that the next sync with NetBox has happened and has changed nothing. */
   readonly assumesSync: boolean
 }
 
@@ -52,18 +56,20 @@ export function findPrecedence(ip: Ip, service: ServiceView, facts: PrecedenceFa
   const move = openMoveOf(claim, now)
   const isRestoredForService = awaitsUntil(claim, service, now) !== undefined
   if (isRestoredForService) return precedenceOfRestored(ip, service, move?.overrides ?? claim?.overrides, facts)
-  // The ordinary rules already respect every user and every reservation, so only row 3 can come before them.
+  // The address is not restored for this Service. Rows 1 and 2 need no check then, because the ordinary rules respect users and
+  // reservations anyway. It remains to check whether a move keeps the address for another Service.
   const by = move?.to.keys().find((key) => mayMoveTo(ip, facts.serviceOf(key), facts))
   return by === undefined ? { row: 'Ordinary' } : { row: 'Restored', refusal: { why: 'AddressTaken', ip, by } }
 }
 
-/** Checks whether anything outranks the restored claim that awaits this Service. */
+/** Checks whether anything outranks the restored claim that names this Service. */
 function precedenceOfRestored(
   ip: Ip,
   service: ServiceView,
   overrides: readonly string[] | undefined,
   facts: PrecedenceFacts,
 ): Precedence {
+  // All reservations that list the address count, also those that have lost it to another one.
   const listing = [...facts.constraints.reserved.all()].filter((reservation) => reservationHas(reservation, ip))
   const ofNode = overrides?.includes(OF_NODE) ? undefined : whyOfNode(ip, service, facts.records.pools)
   const inUse = ofNode ?? whyInUse(ip, listing, facts)
@@ -86,6 +92,7 @@ function hasAddress(ip: Ip, { key, uid }: ServiceView, { records, serviceOf }: P
   return isShown || plannedFor.includes(key) || claim?.holders.some((holder) => holder.uid === uid) === true
 }
 
+/** Whether a Service that a move names exists, and does not request another address or pool by now. */
 function mayMoveTo(ip: Ip, service: ServiceView | undefined, { records }: PrecedenceFacts): boolean {
   if (service === undefined) return false
   const { ips, pool } = service.request
@@ -99,12 +106,15 @@ export function whyOfNode(ip: Ip, { request }: ServiceView, pools: Pools | undef
   return node === undefined ? undefined : { why: 'AddressTaken', ip, by: undefined, node }
 }
 
+/**
+ * Returns a refusal if the status of a Service shows the address without a right to it, or if NetBox knows of a use outside this cluster.
+ */
 function whyInUse(ip: Ip, listing: readonly Reservation[], { records, constraints }: PrecedenceFacts): Refusal | undefined {
   const { services } = records.occupancyAt(ip)
   const by = records.at(ip).shownBy.find((key) => !services.has(key))
   if (by !== undefined) return { why: 'AddressTaken', ip, by }
-  // Blocked addresses lie outside the ranges whose records a sync with NetBox reads, so the other clusters of a shared pool may use any
-  // of them.
+  // NetBox's exclusion lists an address as `foreign` if it is recorded for another machine, and as `blocked` if a prefix or range forbids
+  // it. A sync reads no records of blocked addresses, so the other clusters of a shared pool may use any of them.
   const isShared = constraints.isShared(records.poolOf(ip))
   const foreign = listing.find(
     (reservation) => isListedAs('foreign', reservation, ip) || (isShared && isListedAs('blocked', reservation, ip)),

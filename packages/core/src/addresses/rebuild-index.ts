@@ -1,9 +1,11 @@
+/** Builds an AddressIndex from a snapshot of the cluster, for commands, the webhook and other programs that do not follow watch events. */
 import type { Ip } from '@clarion/inet'
 import type { ClaimView, Configuration, Labels, ServiceKey, ServiceView } from '../facts.ts'
 import type { QuotaView, ReservationView } from '../reserve/objects.ts'
 import { AddressIndex } from './address-index.ts'
 
 export interface AddressFacts {
+  /** The Services by namespace/name. Those that are no LoadBalancer of `lbClass` are ignored. */
   readonly services: ReadonlyMap<ServiceKey, ServiceView>
   readonly claims: ReadonlyMap<Ip, ClaimView>
   /** The labels of each namespace, by its name. A missing namespace was not read yet. */
@@ -13,8 +15,9 @@ export interface AddressFacts {
   readonly quotas?: ReadonlyMap<string, QuotaView> | undefined
   /** The configuration in force. Undefined until a valid one was read. */
   readonly config: Configuration | undefined
+  /** The flag --lb-class. Undefined selects the Services without a class. */
   readonly lbClass: string | undefined
-  /** Set by previews, which assume that the next sync with NetBox has happened and has changed nothing. */
+  /** Set by the previews of `clarion restore`, which assume that the next sync with NetBox has happened and has changed nothing. */
   readonly assumesSync?: boolean | undefined
 }
 

@@ -1,9 +1,15 @@
-/** Says which Services a claim awaits after a restore, and for how long. allocate/restore.ts has the reasons. */
+/**
+ * Says which Services an AddressClaim awaits after a restore from a backup, and for how long. allocate/restore.ts has the reasons.
+ *
+ * A restored claim lists its Services ("holders") with their old uids. Such a holder is "awaited" until a Service of its name replaces it.
+ * A "move" is an order of `clarion restore --move` that sends existing Services back to the claim's address. In a cooldown, a claim has no
+ * holder, and keeps its address for one Service. All times are in milliseconds since the epoch.
+ */
 import type { ClaimView, Cooldown, Holder, Move, ServiceKey, ServiceView } from '../facts.ts'
 
 /**
  * For this long after its restore, a claim keeps its missing holders, so other Services can only share the address. The exception is a
- * Service that already uses the address and clashes with them.
+ * Service that already uses the address and clashes with them. A claim with a sharing key keeps its holders longer (`claimWaitsUntil`).
  */
 export const CLAIM_WAITS_MS = 300_000
 /** For this long after a restore or the order of a move, an address is kept for its former Service, at least by a cooldown. */
@@ -11,7 +17,7 @@ export const RESTORED_COOLDOWN_MS = 86_400_000
 
 /**
  * Returns the end of a wait of `ms` that began at `since`, or undefined if it is over. `since` comes from the API server's clock. A wait
- * that begins far in the future is ignored, so that a wrong clock cannot make it last.
+ * that begins `ms` or more in the future is ignored, so that a wrong clock cannot make it last.
  */
 export function endOfWait(since: number | undefined, ms: number, now: number): number | undefined {
   return since !== undefined && Math.abs(now - since) < ms ? since + ms : undefined
@@ -19,6 +25,7 @@ export function endOfWait(since: number | undefined, ms: number, now: number): n
 
 /** The holders that came from the backup, and that no Service has replaced yet. */
 export function awaitedHolders({ restoredAt, awaited, holders }: ClaimView): readonly Holder[] {
+  // A restored claim without the list `awaited` awaits all its holders.
   return restoredAt === undefined ? [] : holders.filter(({ uid }) => awaited?.includes(uid) !== false)
 }
 
@@ -56,14 +63,15 @@ export function openMoveOf(claim: ClaimView | undefined, now: number): Move | un
   return endOfWait(claim?.move?.at, RESTORED_COOLDOWN_MS, now) === undefined ? undefined : claim?.move
 }
 
+/** Returns the cooldown that keeps an address for a move. A cooldown names one Service, so it takes the first of those that return. */
 export function cooldownOfMove({ at, to }: Move): Omit<Cooldown, 'since'> {
   const [first] = to.keys()
   return { for: first, until: at + RESTORED_COOLDOWN_MS, isRestored: true }
 }
 
 /**
- * Returns the claim with this move. If the claim is in cooldown, the move replaces the cooldown, so that the address is kept for the
- * returning Service.
+ * Returns the claim with this move. If the claim is in a cooldown that began before the move expires, the move replaces that cooldown, so
+ * that the address is kept for the returning Service.
  */
 export function withMove(claim: ClaimView, move: Move | undefined): ClaimView {
   const { cooldown } = claim

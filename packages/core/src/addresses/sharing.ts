@@ -1,6 +1,10 @@
 /**
  * Services may share an address if their sharing keys and their backends are the same, and their ports differ. This file decides which
  * Services occupy an address, why another Service cannot join them, and which addresses of a pool it could join.
+ *
+ * The backends are the selector of a Service with externalTrafficPolicy Local, and are empty otherwise. A "claim" is an AddressClaim, the
+ * stored record of an address, and its "holders" are the Services that it lists. Its phase is Assigned, Releasing while its last holder
+ * leaves, or Resting in a cooldown.
  */
 import { type Family, familyOf, type Ip } from '@clarion/inet'
 import type { ClaimView, Holder, PortText, ServiceKey, ServiceView, Sharing } from '../facts.ts'
@@ -31,6 +35,7 @@ export function groupOfClaim(sharing: Sharing | undefined): string | undefined {
   return sharing && sharingGroup({ sharingKey: sharing.key, backendKey: sharing.backend })
 }
 
+/** Whether two versions of a Service have the same sharing key, backends and ports. */
 export function sharesAlike(a: ServiceView, b: ServiceView): boolean {
   return a.sharingKey === b.sharingKey && a.backendKey === b.backendKey && a.ports.join() === b.ports.join()
 }
@@ -89,6 +94,7 @@ export function occupancyOf(
   for (const key of [...plannedFor, ...shownBy]) {
     const service = serviceOf(key)
     if (services.has(key)) continue
+    // The first occupant sets the group. Each later one must fit.
     if (services.size === 0) group = service && sharingGroup(service)
     else if (service === undefined || !fits(service, { group, services, ports })) continue
     add(key, service?.ports ?? [])
@@ -115,6 +121,7 @@ export function whyNotShared(
     if (sameName !== undefined && sameName.uid !== service.uid) return undefined
     return { why: 'AddressReleasing', ip, by: claim.holders[0]?.service }
   }
+  // The Service is itself marked as leaving this claim. That release must end before it can join again.
   if (sameName?.uid === service.uid && sameName.releasing !== undefined) return { why: 'AddressReleasing', ip, by: service.key }
   const users = [...(claim?.holders.map((holder) => holder.service) ?? []), ...plannedFor, ...shownBy]
   if (users.every((key) => key === service.key)) return undefined
@@ -169,6 +176,7 @@ export function isRecorded({ sharing, holders }: ClaimView, service: ServiceView
 /** Returns the holders that need no new plan when a shared claim changes from `a` to `b`, because nothing has changed for them. */
 export function unchangedHolders(a: ClaimView, b: ClaimView): readonly ServiceKey[] {
   if (a.uid !== b.uid || a.phase !== b.phase || a.pool !== b.pool || !isSameSharing(a.sharing, b.sharing)) return []
+  // A holder that becomes the only one, or stops being it, releases and updates the claim differently.
   if (a.holders.length === 1 || b.holders.length === 1) return []
   const textOf = ({ service, uid, ports, met, releasing }: Holder) => JSON.stringify([service, uid, ports, met, releasing])
   const texts = new Set(a.holders.map(textOf))
@@ -188,6 +196,7 @@ interface GroupAddresses {
  * is taken on each.
  */
 export class SharedAddresses {
+  /** `at` is the address's key in `#groups`. */
   readonly #entries = new Map<Ip, { readonly occupancy: Occupancy; readonly at: string }>()
   readonly #groups = new Map<string, GroupAddresses>()
 

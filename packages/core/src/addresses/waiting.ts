@@ -2,16 +2,18 @@
 import type { ServiceKey } from '../facts.ts'
 
 /**
- * What must change before a Service can get a better decision: an `Address` is freed, or the `Pools` are edited. `Nothing` means that it
- * has all its addresses, or belongs to another allocator.
+ * What must change before a Service can get a better decision, and so when it is planned again: when an `Address` is freed or the pools are
+ * edited, only when the `Pools` are edited, or for `Nothing`. A Service is also planned when it or one of its claims changes.
  */
 export type WaitsFor = 'Nothing' | 'Address' | 'Pools'
 
 export class WaitingServices {
+  /** The text of the lasting events that were last recorded for each Service. */
   readonly #reported = new Map<ServiceKey, string>()
   /** The sharing group of each Service that waits for an address. */
   readonly #groupOf = new Map<ServiceKey, string | undefined>()
   readonly #forAddress = new Set<ServiceKey>()
+  /** How many Services of each sharing group (same sharing key and backends) wait for an address. */
   readonly #countByGroup = new Map<string, number>()
   /** The Services that wait for an address or for pools. */
   readonly all = new Set<ServiceKey>()
@@ -20,6 +22,7 @@ export class WaitingServices {
     return this.#forAddress
   }
 
+  /** Whether a Service of this sharing group waits for an address. */
   hasGroup(sharingGroup: string): boolean {
     return this.#countByGroup.has(sharingGroup)
   }
@@ -42,6 +45,7 @@ export class WaitingServices {
     return before !== refusal
   }
 
+  /** Forgets the last report, so that the next `note` with a refusal returns true. */
   reportAgain(key: ServiceKey): void {
     this.#reported.delete(key)
   }

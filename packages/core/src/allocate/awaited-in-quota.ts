@@ -1,7 +1,8 @@
 /**
- * After a restore from a backup, a claim keeps its address for a Service that may not exist yet (restore.ts). Such an "awaited" address
- * counts in the quota of its namespace. The Service may have been deleted on purpose, so after five minutes the address is released if
- * the quota refuses another Service of that namespace.
+ * After a restore from a backup, an AddressClaim keeps its address for a Service that may not exist yet (restore.ts). Such an "awaited"
+ * address counts in the quota of its namespace. The Service may have been deleted on purpose, so after five minutes the address is released
+ * if the quota refuses another Service of that namespace. This file only names that address in the refusal, and `clearObstacle` in plan.ts
+ * releases it.
  */
 import { familyOf } from '@clarion/inet'
 import type { AddressIndex } from '../addresses/address-index.ts'
@@ -42,6 +43,7 @@ function findAwaitedInQuota(
   if (missing[0] === undefined || pool === undefined || familyOf(ip) !== family) return undefined
   const keptBy = namespacesOf(index.recordAt(ip), (key) => !missing.includes(key))
   if (!index.constraints.counts.makesRoom({ ip, pool, keptBy }, quota, namespace)) return undefined
+  // A restored cooldown ends a day after the restore or the order of a move, so its end gives that time.
   const restoredAt = claim.cooldown === undefined ? claim.restoredAt : claim.cooldown.until - RESTORED_COOLDOWN_MS
   return { ip, for: missing[0], until: endOfWait(restoredAt, CLAIM_WAITS_MS, now) }
 }
@@ -55,8 +57,8 @@ function compareAwaited(a: AwaitedAddress, b: AwaitedAddress): number {
 }
 
 /**
- * Lists the Services that the claim awaits and that do not exist. The list is empty if an existing Service is about to move to the
- * address.
+ * Lists the Services that the claim awaits and that do not exist. The list is empty if an existing Service is about to return to the
+ * address by `clarion restore --move`.
  */
 function listMissing(claim: ClaimView, index: AddressIndex, now: number): readonly ServiceKey[] {
   const isMissing = (key: ServiceKey) => index.serviceOf(key) === undefined

@@ -44,7 +44,8 @@ export class ChosenAddresses {
   }
 
   /**
-   * Adds the chosen addresses that the status does not show yet. If the status shows different ones, another controller's choice has won.
+   * Adds, as `proposed`, the chosen addresses that the status does not show yet. If the status shows different ones, another controller's
+   * choice has won.
    */
   #withProposed(object: ReservationView): ReservationView {
     const ours = this.#choices.get(object.uid)
@@ -85,6 +86,7 @@ export function chooseAddresses(index: AddressIndex): ReadonlyMap<Reservation, C
     }
     if (added.length > 0 || missing !== undefined) choices.set(reservation, { chosen: [...chosen, ...added], missing })
   }
+  // The free addresses were marked as taken only so that no two reservations get the same one.
   for (const { pool, block, offset } of round.taken) pool.release(block, offset)
   return choices
 }
@@ -99,6 +101,7 @@ interface Round {
   readonly taken: PoolPosition[]
 }
 
+/** Chooses up to `count` addresses that the reservation's Services already have. */
 function adoptHeld(reservation: Reservation, family: Family, count: number, { index, adopted }: Round): readonly Ip[] {
   const isOpen = (ip: Ip) => familyOf(ip) === family && !adopted.has(ip)
   const held = findHeldFor(reservation, index).filter(isOpen).slice(0, count)
@@ -106,6 +109,9 @@ function adoptHeld(reservation: Reservation, family: Family, count: number, { in
   return held
 }
 
+/**
+ * Chooses up to `count` free addresses, and marks them as taken. It chooses none while a sync with NetBox has not covered the whole pool.
+ */
 function takeFree(poolName: string, family: Family, count: number, { index, pools, taken }: Round): Choice {
   const pool = pools.get(poolName)
   const awaitsNetBox = index.constraints.unseenIn(poolName).length > 0

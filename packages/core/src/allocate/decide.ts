@@ -5,6 +5,10 @@
  * - The addresses that its status shows, or else those that it has a claim of (keep-addresses.ts).
  * - The addresses that it had in a restored backup (restore.ts).
  * - New addresses (find-address.ts).
+ *
+ * It changes nothing: plan.ts records the decision and turns it into writes. An AddressClaim ("claim") is the stored record of an address
+ * and its Services. In a decision, `lost` says why the Service could not keep the addresses in its status. `now` is in milliseconds since
+ * the epoch.
  */
 import type { Ip } from '@clarion/inet'
 import type { AddressIndex } from '../addresses/address-index.ts'
@@ -32,11 +36,13 @@ export function decide(service: ServiceView, index: AddressIndex, now: number): 
   const request = readRequest(service, index, now)
   if (isRefusal(request)) return refused(request)
   const { ips, pool, lost } = addressesToKeep(request, index)
+  // `addressesToKeep` returns the very array `service.ips` if the addresses in the status can stay, so identity tells that.
   const moved = decideMove(request, ips === service.ips, index)
   if (moved !== undefined) return moved
   const awaitsNetBox = whyRestoredMustWait(request, index)
   if (awaitsNetBox !== undefined) return refused(awaitsNetBox)
   if (request.invalid !== undefined) return { ...refused(request.invalid, lost), ips, pool: pool?.name }
+  // There is a pool only if the Service can keep some addresses.
   if (pool !== undefined) return keepOwnAddresses(ips, pool, lost, request, index)
 
   const found = findRestored(request, index) ?? findAddress(request, index)
@@ -56,6 +62,7 @@ function keepOwnAddresses(
   index: AddressIndex,
 ): Kept | Granted {
   const { service } = request
+  // `second` is an address (a string), a refusal, or undefined if the Service needs none.
   const second = findSecondAddress(ips, pool, request, index)
   const additional = isRefusal(second) ? second : undefined
   const isInStatus = ips === service.ips
@@ -73,8 +80,9 @@ function whyRestoredMustWait({ service, ips, now }: AllocationRequest, index: Ad
 }
 
 /**
- * Returns the addresses that a restored Service had in the backup. If it cannot have them, it returns a refusal for as long as the
- * Service must wait before it takes others. Undefined means that the Service is treated as a new one.
+ * Returns the addresses that a restored Service had in the backup. If it cannot have them, it returns a refusal for as long as the Service
+ * must wait before it takes others. Undefined means that the ordinary search follows: the Service was not restored, requests certain
+ * addresses, or has waited long enough.
  */
 function findRestored(request: AllocationRequest, index: AddressIndex): Found | Refusal | undefined {
   const { service, now } = request

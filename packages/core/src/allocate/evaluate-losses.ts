@@ -9,9 +9,11 @@
  *   exists, a pool's new selector comes before the label of its namespaces, and the deletion of a CRD begins with one pool. When the
  *   delay ends, the edit is complete: the loss has vanished, has become a release hold, or was intended.
  *
- * A restarted controller computes the same token. It learns from the conditions of the Services of a release hold that has shrunk below
- * the thresholds. It does not know what was released in the minute before its start, because the clocks of two processes are never
- * compared.
+ * A restarted controller computes the same token. If a release hold has shrunk below the thresholds, the conditions of its Services tell
+ * the new controller to continue it. It does not know what was released in the minute before its start, because the clocks of two processes
+ * are never compared.
+ *
+ * All times here are monotonic milliseconds. release-guard.ts keeps the state, and asks before a Service loses an address.
  */
 
 import type { Withheld } from '../addresses/decision.ts'
@@ -26,8 +28,8 @@ const MASS_RELEASE_FRACTION = 0.1
 /** Releases within this window are added up, because the pools of a deleted CRD disappear one by one. */
 const RELEASE_WINDOW_MS = 60_000
 /**
- * A release hold that has lasted this long continues even if it shrinks below the thresholds of a mass release. A shorter one may be
- * only an intermediate state of an edit, such as the split of a pool.
+ * A release hold that has lasted this long continues even if it shrinks below the thresholds of a mass release. A shorter one may be only
+ * an intermediate state of an edit, such as the split of a pool, whose objects follow each other within FOLLOW_MS (one second).
  */
 const HOLD_STICKS_AFTER_MS = 2 * FOLLOW_MS
 
@@ -49,7 +51,10 @@ export interface ReleaseHold {
 /** The result of `evaluateLosses`, and the state for its next call. */
 export interface GuardState {
   readonly releaseHold: ReleaseHold | undefined
-  /** When each Service was last allowed to lose an address because its delay had ended, by `serviceIdOf`. */
+  /**
+   * When each Service was last allowed to lose an address because its delay had ended, by `serviceIdOf`. An entry counts for
+   * RELEASE_WINDOW_MS.
+   */
   readonly allowed: ReadonlyMap<string, number>
   /** The Services with a small loss, which keep their addresses until their delay ends. */
   readonly delayed: ReadonlyMap<ServiceKey, Delay>
@@ -111,6 +116,7 @@ function exceedsThresholds(pending: readonly Loss[], allowed: GuardState['allowe
   const pendingIds = new Set(pending.map(serviceIdOf))
   const justReleased = [...allowed.keys()].filter((id) => !pendingIds.has(id)).length
   const affected = pending.length + justReleased
+  // The released Services are added to the total too, because `assigned` may no longer count them.
   return affected >= MASS_RELEASE_MIN_SERVICES && affected > MASS_RELEASE_FRACTION * (assigned + justReleased)
 }
 
@@ -161,11 +167,13 @@ function serviceIdOf({ service }: Loss): string {
   return `${service.key} ${service.uid}`
 }
 
+/** Identifies one loss: the Service, its addresses, and the uids of their AddressClaims. */
 function fingerprintOf(loss: Loss): string {
   return [serviceIdOf(loss), ...loss.ips, ...loss.claims].join(' ')
 }
 
 export interface LossContext {
+  /** No IPAddressPool exists. Even a single loss is then held. */
   readonly noPools: boolean
   /** True for the first evaluation after startup. An earlier process may have held the same release for a long time. */
   readonly isStart?: boolean | undefined
@@ -175,7 +183,7 @@ export interface LossContext {
   readonly now: number
   /** Returns a hash in hexadecimal. The token is its first eight digits. */
   readonly hash: (text: string) => string
-  /** How long a small loss is delayed. Pass 0 to get the final state at once. */
+  /** How long a small loss is delayed. The default is DELIBERATE_MS (ten seconds). Pass 0 to get the final state at once. */
   readonly delayMs?: number | undefined
 }
 
@@ -189,6 +197,7 @@ export function isAllowed({ allowed, confirmedLosses }: GuardState, loss: Loss, 
 export function whyKept({ releaseHold, delayed }: GuardState, { service, because }: Loss): Withheld | undefined {
   const protectedService = releaseHold?.lost.get(service.key) ?? delayed.get(service.key)?.service
   if (protectedService?.uid !== service.uid) return undefined
+  // A state has a release hold or delays, never both. PoolJustGone is the reason for every delay, whatever its cause.
   if (releaseHold === undefined) return { why: 'PoolJustGone', because }
   return { why: 'MassReleaseHeld', count: releaseHold.lost.size, token: releaseHold.token, because }
 }

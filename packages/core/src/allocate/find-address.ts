@@ -1,7 +1,13 @@
 /**
- * Finds new addresses for a Service that can keep none. Each source has a function, and they are tried in this order: the addresses that
- * the Service requests, the reservation that it names, reservations that bind it or its namespace, the pool that it names, pools that are
- * pinned to its namespace, pools for everybody. Both addresses of a dual-stack Service come from one pool.
+ * Finds new addresses for a Service that can keep none. The first source that applies to the Service decides: the addresses that the
+ * Service requests, the reservation that it names, reservations that bind it or its namespace, the pool that it names, and otherwise the
+ * pools with autoAssign. Of those, the "pinned" ones, which have spec.serviceAllocation, come before those for everybody. Both addresses of
+ * a dual-stack Service come from one pool.
+ *
+ * The search records nothing; plan.ts does that. An address in cooldown was released, and is kept for its former Service for a while. A
+ * pool that other clusters share through NetBox assigns only "spares": addresses that a sync has recorded there for this cluster.
+ *
+ * `limits` is an output parameter. It collects why a pool's free addresses were denied, and its first entry becomes the refusal.
  */
 
 import { type Family, familyOf, type Ip } from '@clarion/inet'
@@ -54,8 +60,8 @@ export function findSecondAddress(
 
 /**
  * Lists the reservations from which a second address may come; the entry `undefined` stands for the pool's unreserved addresses. A
- * reservation that the Service names is the only source. Otherwise those that bind the Service and have this family are tried, beginning
- * with the reservation of its first address.
+ * reservation that the Service names is the only source. Otherwise those that bind the Service, or else its namespace, and have this family
+ * are tried, beginning with the reservation of its first address.
  */
 function findSecondSources(
   first: Ip,
@@ -103,6 +109,7 @@ function fromReservation(reservation: Reservation, request: AllocationRequest, i
   }
   if (isExpired(reservation, now)) return { why: 'ReservationExpired', reservation: name }
   const limits: Refusal[] = []
+  // If no pool permits the Service, they are tried anyway, so that `limits` gets the reason.
   const tried = permitted.length > 0 ? permitted : fitting
   const found = firstPoolWith(tried, 'FromReservation', { ...request, reservation }, index, 'free', limits)
   return found ?? limits[0] ?? { why: 'ReservationExhausted', reservation: name, wanted: families }
@@ -169,7 +176,8 @@ type Supply = 'free' | 'resting-too' | 'all'
 
 /**
  * Repeats `attempt` with ever wider supplies, until the Service gets all its addresses. So an address that is in cooldown for another
- * Service, or that the cluster itself uses, is assigned only if none of the tried pools has anything else.
+ * Service, or that the cluster itself uses, is assigned only if none of the tried pools has anything else. If no attempt succeeds fully, it
+ * returns the first partial result, or else the first limit, or else `exhausted`.
  */
 function bestSupply(
   index: AddressIndex,
@@ -196,11 +204,11 @@ function suppliesIn({ inCooldown, pools }: AddressIndex): readonly Supply[] {
 
 /**
  * Returns addresses from the first pool that has all families that the Service needs. Pools in which it has or had an address are tried
- * first. If no pool has both families, a PreferDualStack Service gets one address, preferably of its primary family.
+ * first. If no pool has both families, a PreferDualStack Service gets one address, preferably of its primary family. Undefined means that
+ * no pool can serve the Service.
  *
  * A pool that lacks only addresses that it awaits from NetBox is not skipped: the Service waits, or with PreferDualStack takes the family
- * that is available. The reasons why free addresses were denied are appended to
- * `limits`.
+ * that is available.
  */
 function firstPoolWith(
   pools: readonly Pool[],
@@ -268,6 +276,7 @@ function tryPool(pool: Pool, request: AllocationRequest, index: AddressIndex, su
   return { ips, awaited, missing: lacking.find(({ says }) => says !== 'NetBoxAwaited') ?? lacking[0] }
 }
 
+/** Sums up a refusal of `addressIn` for `clarion explain`. Every reason that is not listed here is shown as QuotaExceeded. */
 function limitWord({ why }: Refusal): Missing['says'] {
   return why === 'NamespaceUnknown' || why === 'AddressResting' || why === 'NetBoxAwaited' ? why : 'QuotaExceeded'
 }
@@ -294,7 +303,8 @@ export function addressIn(
   if (ownIp !== undefined) return ownIp
   const mayGain = (ip: Ip) => reserved.of(ip) === reservation && index.whyNotGain(ip, service, now) === undefined
   const mayHold = (ip: Ip) => !leaves?.includes(ip) && mayGain(ip) && index.whyNotHold(ip, service) === undefined
-  // An address whose NetBox record has a person's data is shared only while it is in use, which a restored claim does not prove.
+  // `isKept`: a person has entered data in the address's NetBox record. Such an address is shared only while a Service uses it, and a claim
+  // from a backup whose Services are all still missing does not prove that.
   const mayJoin = (ip: Ip) => mayHold(ip) && !(reserved.isKept(ip) && awaitsAllHolders(index.claimAt(ip)))
   const shared = index.shared.lowest(pool.name, family, service, mayJoin)
   if (shared !== undefined) return shared
@@ -304,7 +314,10 @@ export function addressIn(
   return findUnusedAddress(pool, family, service, index, supply, mayHold)
 }
 
-/** Finds an unreserved address that no Service has: a free one, or as far as `supply` permits, one in cooldown or in use by the cluster. */
+/**
+ * Finds an unreserved address that no Service has. It takes one in cooldown for the Service's sharing group, or a free one. As far as
+ * `supply` permits, it then takes one in cooldown for others, or one that the cluster itself uses.
+ */
 function findUnusedAddress(
   pool: Pool,
   family: Family,

@@ -1,4 +1,8 @@
-/** Reads what a Service requests, and decides whether it can keep certain addresses. */
+/**
+ * Reads what a Service requests, and decides whether it can keep certain addresses.
+ *
+ * decide.ts asks this first, and searches for new addresses only if none can stay. The families of a Service are those of its cluster IPs.
+ */
 
 import { familyOf, type Ip } from '@clarion/inet'
 import type { AddressIndex } from '../addresses/address-index.ts'
@@ -17,7 +21,10 @@ import type { Pool } from '../pools/pool.ts'
 import { whyNotFor } from '../pools/service-allocation.ts'
 import { reservationHas } from '../reserve/reservations.ts'
 
-/** Returns why the Service could not keep these addresses even if it had their claims, or undefined if it could. */
+/**
+ * Returns why the Service could not keep these addresses even if it had their AddressClaims, or undefined if it could. `ignoresHolders`
+ * disregards other Services that have them.
+ */
 export function whyNotKeep(
   ips: readonly Ip[],
   service: ServiceView,
@@ -29,6 +36,10 @@ export function whyNotKeep(
   return isRefusal(pool) ? pool : undefined
 }
 
+/**
+ * Returns a refusal if no decision is possible, as without pools. A mistake in the Service's own request is returned in the field
+ * `invalid`.
+ */
 export function readRequest(service: ServiceView, index: AddressIndex, now: number): AllocationRequest | Refusal {
   const terms = readTerms(service, index)
   return isRefusal(terms) ? terms : { ...terms, ...addressesFor(index, service, now), now }
@@ -90,7 +101,10 @@ interface ToKeep {
   readonly lost: Refusal | undefined
 }
 
-/** Returns the addresses that the Service can keep: those in its status, or else its first own address of each family. */
+/**
+ * Returns the addresses that the Service can keep: those in its status, or else the first of each family in `request.own`. In the first
+ * case `ips` is the very array `service.ips`, and callers test that by identity.
+ */
 export function addressesToKeep(request: AllocationRequest, index: AddressIndex): ToKeep {
   const { service, families, own } = request
   const claimed = familiesOf(families).flatMap((family) => own.find((ip) => familyOf(ip) === family) ?? [])
@@ -111,6 +125,7 @@ export function poolToKeep(
   { ignoresHolders = false } = {},
 ): Pool | Refusal {
   const { service, families, oneIsEnough, invalid, reservation } = request
+  // Unreadable entries matter only when the status itself is checked, which the caller shows by passing that very array.
   if (ips === service.ips && service.unreadableIps.length > 0) return { why: 'UnreadableAddresses', texts: service.unreadableIps }
   const present = familiesOfAddresses(ips)
   if (isRefusal(present)) return present
@@ -127,7 +142,7 @@ export function poolToKeep(
   const wanted = service.request.pool
   const wantsAnother = wanted !== undefined && wanted !== pool.name && index.pools?.get(wanted) !== undefined
   if (wantsAnother) return { why: 'PoolChanged', from: pool.name, to: wanted }
-  if (invalid !== undefined) return pool // a request that cannot be read, or names an unknown pool, changes nothing
+  if (invalid !== undefined) return pool // an invalid request, such as one for an unknown pool, takes no address away
   const isMet =
     reservation === undefined
       ? isSameSet(request.ips, ips) || request.ips.length === 0

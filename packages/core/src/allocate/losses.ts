@@ -1,12 +1,15 @@
 /**
- * Finds losses. A loss is an address that a Service would not keep, although it requests no other IP, pool, reservation or family than
- * its claim records. A change of labels does not count as a request. Losses follow from the present objects alone, so every controller,
+ * Finds losses. A loss is an address that a Service would not keep, although it requests no other IP, pool, reservation or family than its
+ * AddressClaim records. A change of labels does not count as a request. Losses follow from the present objects alone, so every controller,
  * the webhook and the commands find the same ones.
  *
  * Service shop/web names the reservation `door` and has 192.0.2.40, but `door` lists only 192.0.2.50:
  *
  *     the claim records `door`    the operator has edited the reservation    a loss
  *     it does not                 the Service's owner has just asked for it  a wish, and no loss
+ *
+ * evaluate-losses.ts delays a loss, or stops many of them in a "release hold" until an operator confirms a token. A wish is carried out at
+ * once.
  */
 import { BITS, familyOf, type Ip, ipToInt } from '@clarion/inet'
 import type { AddressIndex } from '../addresses/address-index.ts'
@@ -23,6 +26,7 @@ import { isSameSet, whyNotKeep } from './keep-addresses.ts'
 
 export interface Loss {
   readonly service: ServiceView
+  /** The addresses that the Service would lose. */
   readonly ips: readonly Ip[]
   /** The uids of the claims of `ips`. They go into the token of a release hold, so that a token cannot confirm a later release. */
   readonly claims: readonly string[]
@@ -46,6 +50,7 @@ export interface LossFacts {
 
 type Cause = Refusal['why']
 
+/** The wording of the causes. Any other one, such as OutsideEveryPool, gets the default text of `lossOf`. */
 const CAUSES: { readonly [Why in Cause]?: string } = {
   NoPools: 'there is no address pool any more',
   NotForService: 'the serviceSelectors of the pool do not match the labels of the Service',
@@ -62,6 +67,7 @@ const CAUSES: { readonly [Why in Cause]?: string } = {
 export function findLosses(services: Iterable<ServiceView>, facts: LossFacts, now: number): Losses {
   const { index, lbClass } = facts
   const lost: Loss[] = []
+  // The Services whose addresses do not suit them, but that lose none yet. They may follow when others leave.
   const others: ServiceView[] = []
   let assigned = 0
   for (const service of services) {
@@ -83,6 +89,7 @@ export function findLosses(services: Iterable<ServiceView>, facts: LossFacts, no
   return { assigned, lost, ranges }
 }
 
+/** Returns the loss of one Service, or undefined if it keeps its addresses or has asked for the change. */
 export function findLoss(service: ServiceView, facts: LossFacts, now: number): Loss | undefined {
   const { index, lbClass } = facts
   const cause = isOurs(service, lbClass) && index.pools !== undefined ? whyNotKept(service, index) : undefined
@@ -110,9 +117,9 @@ function isLeftByNode(ip: Ip, { index, nodes = new Map() }: LossFacts): boolean 
 }
 
 /**
- * Finds the Services that will move as a consequence of the losses. A Service stays outside its edited reservation while that is full. If
- * a loss frees an address there, the Service moves in, and may in turn make room for others. They all count as losses now, because a
- * release hold that began after the first releases could not undo them.
+ * Finds the Services that will move as a consequence of the losses. A Service whose reservation no longer lists its address keeps that
+ * address while the reservation is full. If a loss frees an address there, the Service moves in, and may in turn make room for others. They
+ * all count as losses now, because a release hold that began after the first releases could not undo them.
  */
 function findFollowing(lost: readonly Loss[], services: readonly ServiceView[], index: AddressIndex): ReadonlySet<ServiceView> {
   const byReservation = Map.groupBy(services, ({ request }) => index.constraints.reserved.get(request.reservation ?? ''))

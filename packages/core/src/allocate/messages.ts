@@ -1,6 +1,10 @@
 /**
  * The texts about a decision: the message of each refusal, the events of a Service, and its condition clarion.dev/AddressAssigned. Events
  * use MetalLB's reasons and messages, because people search for them.
+ *
+ * A "release hold" lets many Services keep addresses that an edit of the configuration would take, until an operator confirms the edit
+ * (evaluate-losses.ts). In a decision, `lost` says why the Service could not keep its addresses, and `additional` why a PreferDualStack
+ * Service has only one.
  */
 
 import type { Decision, Refusal, Refused } from '../addresses/decision.ts'
@@ -39,6 +43,7 @@ export function messagesFor(service: ServiceView, decision: Decision): Messages 
   return { condition: assignedCondition(service, decision), ofWrite, standing }
 }
 
+/** Returns the event for a Service that loses its addresses. The reasons that are not listed, such as a changed request, get none. */
 function lossEvents(service: ServiceView, lost: Refusal): readonly ServiceEvent[] {
   switch (lost.why) {
     case 'TooManyAddresses':
@@ -69,6 +74,7 @@ function lossEvents(service: ServiceView, lost: Refusal): readonly ServiceEvent[
   }
 }
 
+/** `keeps` says that the Service keeps addresses despite the refusal. */
 function refusalEvents(service: ServiceView, refusal: Refusal, keeps: boolean): readonly ServiceEvent[] {
   switch (refusal.why) {
     case 'NoClusterIPs':
@@ -117,10 +123,11 @@ function warning(reason: string, message: string): ServiceEvent {
 /** The wanted condition. Undefined means that the Service must have none, and `as-it-is` that the present one stays. */
 export type AssignedCondition = ConditionView | 'as-it-is' | undefined
 
-/** Clusters store this mark in conditions, so it must never change. */
+/** The mark of a release hold in a condition's message. Clusters have it stored, so it must never change. */
 const HELD_MARK = '(MassReleaseHeld)'
 /** Release 0.13 looks for this whole message. If it were reworded, a rollback to 0.13 would end a release hold that has shrunk. */
 const HELD = `its release is held until the change is undone or an administrator confirms it ${HELD_MARK}`
+/** Ends the message of a False condition while the Service has `formerIps`, which shows that it comes from a backup. */
 const RESTORED = ' (restored from a backup)'
 
 /**
@@ -129,7 +136,7 @@ const RESTORED = ' (restored from a backup)'
  */
 export const isSaidToBeRestored = ({ message }: ConditionView): boolean => message.endsWith(RESTORED)
 
-/** Whether the Service's condition shows a release hold. That is how a restarted controller and the commands learn of it. */
+/** Whether the Service's condition shows a release hold. That is how a restarted controller learns of it. */
 export const isSaidToBeHeld = ({ assignedCondition }: ServiceView): boolean =>
   assignedCondition?.message.includes(HELD_MARK) === true
 
@@ -155,6 +162,7 @@ function refusedCondition(
   { refusal, ips, pool }: Refused,
 ): AssignedCondition {
   const { why } = refusal
+  // Short-lived reasons, and those that say nothing about this Service, do not rewrite its condition.
   if (why === 'PoolsUnknown' && service.ips.length > 0) return 'as-it-is'
   if (why === 'FactsIncomplete' || why === 'PoolJustGone') return 'as-it-is'
   if (why === 'MassReleaseHeld' && ips.length === 0) return 'as-it-is'
@@ -167,7 +175,8 @@ function refusedCondition(
 
 /**
  * Returns the write that brings the condition clarion.dev/AddressAssigned up to date, or undefined if none is needed. `decision` is
- * undefined while the Service was not planned yet. With `mayBackUp`, a missing or outdated backup annotation is reason enough to write.
+ * undefined while the Service was not planned yet. With `mayBackUp`, a missing or outdated backup annotation (the copy of the Service's
+ * addresses that a restore reads) is reason enough to write.
  */
 export function assignedStep(
   service: ServiceView,

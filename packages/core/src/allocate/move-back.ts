@@ -1,7 +1,7 @@
 /**
- * Carries out `clarion restore --move`, which returns Services to the addresses that they had in a backup. The command only records a
- * Move on the claim of each such address. A Service keeps its present addresses until its former ones are free, so a chain of moves
- * unwinds from its end. A cycle has no end, so one Service must step aside:
+ * Carries out `clarion restore --move`, which returns Services to the addresses that they had in a backup. The command only records a Move
+ * on the AddressClaim ("claim") of each such address. A Service keeps its present addresses until its former ones are free, so a chain of
+ * moves unwinds from its end. A cycle has no end, so one Service must step aside:
  *
  *     web has .1, and had .2     web steps aside to the free .3, or to no address if the pool is full
  *     dns has .2, and had .1     dns moves to .1
@@ -11,11 +11,11 @@
  * and any controller can continue where another has stopped.
  *
  * The Move names a Service until its status shows the addresses, so a new leader does not undo half a move. A claim with a Move enters a
- * cooldown when it loses its last holder, so that no other Service gets the address.
+ * cooldown when its last Service leaves: it stays, and keeps the address for the returning Service.
  *
- * A Service steps aside only if every Service that it waits for, directly or not, has all its annotations and may have its addresses.
- * From then on the controller needs nothing from the command. So a command that dies at any write leaves no Service without an
- * address. The Services of a cycle move one after the other, so in a full pool the first has no address for as long as its cycle
+ * A Service steps aside only if every Service that it waits for, directly or not, has the Move on the claims of all its former addresses,
+ * and may have them. From then on the controller needs nothing from the command. So a command that dies at any write leaves no Service
+ * without an address. The Services of a cycle move one after the other, so in a full pool the first has no address for as long as its cycle
  * takes. The command simulates these rules, and orders only moves that succeed.
  */
 import type { Ip } from '@clarion/inet'
@@ -36,8 +36,8 @@ interface Destination {
 }
 
 /**
- * Decides about a Service that a move names. `keeps` says whether it could keep the addresses in its status. Returns undefined if no move
- * changes anything for the Service now.
+ * Decides about a Service that a move names. `keeps` says whether it could keep the addresses in its status. It is called by decide.ts
+ * before any other rule. Returns undefined if no move changes anything for the Service now.
  */
 export function decideMove(request: AllocationRequest, keeps: boolean, index: AddressIndex): Granted | Refused | undefined {
   const { service, now } = request
@@ -59,6 +59,7 @@ export function decideMove(request: AllocationRequest, keeps: boolean, index: Ad
     const additional = isRefusal(second) ? second : undefined
     return { decision: 'Granted', ips: allIps, pool: pool.name, how: 'Claimed', lost, additional }
   }
+  // Others still hold the destination. The Service waits at its present addresses, or else takes a detour.
   if (keeps && !mustStepAside(service, index, now)) return undefined
   // The detour stays in the pool, because another pool may be announced on another network.
   const detour = findUnpromised(requestingPool(requestWhileLeaving, pool.name), index)
@@ -107,6 +108,7 @@ function findDestination(service: ServiceView, index: AddressIndex, now: number)
 function mustStepAside(service: ServiceView, index: AddressIndex, now: number): boolean {
   const reached = new Map([[service.key, service]])
   let isCycle = false
+  // The loop also visits the Services that it adds to the Map.
   for (const waiting of reached.values()) {
     const inWay = findOrderedIps(waiting, index, now).flatMap((ip) => index.findInWay(ip, waiting))
     if (inWay.length === 0) return false
@@ -120,7 +122,10 @@ function mustStepAside(service: ServiceView, index: AddressIndex, now: number): 
   return isCycle && reached.values().every((member) => findDestination(member, index, now) !== undefined)
 }
 
-/** Finds other addresses for a Service that a move evicts: it is in the way, and has no former addresses. Returns undefined if it stays. */
+/**
+ * Finds other addresses for a Service that a move evicts: it is in the way, and has no former addresses. Returns undefined if the Service
+ * stays, as when it requests its address or would end up with fewer.
+ */
 function makeWay(request: AllocationRequest, index: AddressIndex): Found | undefined {
   const { service, now, invalid } = request
   const isWanted = (ip: Ip) => {
@@ -134,7 +139,10 @@ function makeWay(request: AllocationRequest, index: AddressIndex): Found | undef
   return found !== undefined && found.ips.length >= service.ips.length ? found : undefined
 }
 
-/** Returns why the Service finds no replacement for `ip`. It is undefined if there is one, even one that is promised to another Service. */
+/**
+ * Returns why the Service finds no replacement for `ip`. It is undefined if there is one, even one in cooldown for another Service of the
+ * backup.
+ */
 export function whyNoWayOut(ip: Ip, service: ServiceView, index: AddressIndex, now: number): Refusal | undefined {
   const request = readRequest(service, index, now)
   const found = isRefusal(request) ? request : findAddress(keepingPool(withoutAddresses(request, [ip]), index), index)
@@ -152,6 +160,7 @@ function requestingPool(request: AllocationRequest, pool: string | undefined): A
   return { ...request, service: { ...service, request: { ...service.request, pool } } }
 }
 
+/** Returns the request of a Service that must give up the addresses `leaves`, so that the search does not offer them again. */
 function withoutAddresses(request: AllocationRequest, leaves: readonly Ip[]): AllocationRequest {
   const stays = (ip: Ip) => !leaves.includes(ip)
   return { ...request, leaves, own: request.own.filter(stays), inherited: request.inherited.filter(stays) }

@@ -1,6 +1,7 @@
 /**
- * Detects another allocator at work, such as MetalLB's controller. The sign is a "foreign write": a write that is not ours gives a
- * Service both its status and its pool annotation, and the address has no claim.
+ * Detects another allocator at work, such as MetalLB's controller. The sign is a "foreign write": a write that is not ours gives a Service
+ * both its status and its pool annotation, and the address has no AddressClaim ("claim"). While another allocator is active, Clarion
+ * changes no Service's addresses (release-guard.ts).
  *
  * Other writers look different. A person writes only a status, another Clarion creates the claim first, and a copied Service has the
  * annotation but no status. To rule out a person who writes both by hand, three such Services within ten minutes are needed.
@@ -17,6 +18,7 @@ export const QUIET_MS = 60_000
 export interface Others {
   /** The time of the last foreign write to each Service. */
   readonly seen: ReadonlyMap<ServiceKey, number>
+  /** Whether another allocator counts as being at work. */
   readonly active: boolean
 }
 
@@ -37,6 +39,7 @@ export function looksForeign(
 ): boolean {
   const { key, ips, allocatedFromPool, uid } = after
   if (!isOurs(after, lbClass) || ips.length === 0 || allocatedFromPool === undefined) return false
+  // A foreign write changes the addresses and the annotation at once.
   if (before?.uid === uid && (before.ips.join() === ips.join() || before.allocatedFromPool === allocatedFromPool)) return false
   return !ips.every((ip) => index.isGiven(ip, key))
 }

@@ -18,6 +18,9 @@
  *
  * The index knows all addresses in use, by claim or status, before any new one is assigned. So a restart loses no address and assigns
  * none twice, whatever the order and number of the Services that are planned together.
+ *
+ * An address is "planned" from the decision until its claim exists, and the index keeps it for its Service meanwhile. After a restore from
+ * a backup, a claim still lists Services that may not exist yet. Those are its "awaited holders" (restore.ts).
  */
 
 import type { Ip } from '@clarion/inet'
@@ -36,8 +39,8 @@ import { findObstacle } from './restore.ts'
 
 export interface AllocationFacts extends Pick<AddressFacts, 'services' | 'lbClass'> {
   /**
-   * The caller keeps the index up to date with the facts. `plan` changes nothing else: it records each new address here, so that the next
-   * Service sees it.
+   * The caller keeps the index up to date with the facts. `plan` writes to it too: it records each new address as planned, so that the next
+   * Service sees it, and what each Service waits for.
    */
   readonly index: AddressIndex
   /** The current time in milliseconds since the epoch. Reservations and cooldowns expire by it. */
@@ -83,6 +86,8 @@ export function plan(facts: AllocationFacts, keys: Iterable<ServiceKey>): Plan {
   const effects = new Map<ServiceKey, readonly Effect[]>()
   let freed = false
   let unplanned = false
+  // `setAsideRequested` costs a decision for each requesting Service, so it runs at most once, and only if another Service could take a
+  // requested address.
   let areRequestsSetAside = facts.index.requesters.size === 0
   for (const key of [...new Set(keys)].sort(planOrder(facts.services))) {
     const service = facts.services.get(key)
@@ -113,6 +118,7 @@ export function planOrder(services: ReadonlyMap<ServiceKey, ServiceView>): (a: S
   }
 }
 
+/** Whether the Service is about to get addresses that it does not request by IP. */
 function gainsUnrequested(service: ServiceView, { index, lbClass, now }: AllocationFacts): boolean {
   return isOurs(service, lbClass) && service.request.ips.length === 0 && decide(service, index, now).decision === 'Granted'
 }
@@ -131,6 +137,7 @@ function setAsideRequested(facts: AllocationFacts): boolean {
     const decision = decide(service, index, now)
     const writes = effectsFor(service, decision, 'as-it-is', index, now)
     if (askToWithhold(service, writes, facts) !== undefined) continue
+    // Addresses that were planned earlier stay planned, because their claims may be on their way.
     const due = new Set([...index.plannedOf(key), ...writes.unclaimed, ...findFreedHalf(service, decision, facts)])
     opened = index.notePlanned(key, [...due]) || opened
   }
@@ -178,6 +185,7 @@ interface Planned {
 function planService(service: ServiceView, facts: AllocationFacts): Planned {
   const { index, lbClass, now } = facts
   const { key, uid, isLoadBalancer, allocatedFromPool: pool } = service
+  // The Service was one of ours, and its type has changed.
   const needsCleanup = !isLoadBalancer && (pool !== undefined || index.claimsOf(key).length > 0)
   if (!isOurs(service, lbClass) && !needsCleanup) {
     // The claims of a Service of another class may be another installation's, so they stay. Only those of a deleted predecessor go.
@@ -215,15 +223,18 @@ function planService(service: ServiceView, facts: AllocationFacts): Planned {
 }
 
 /**
- * Removes what a restored backup has left in the Service's way: it releases one awaited holder of a restored claim, or ends that claim's
- * cooldown. The Service stays as it is, and is planned again afterwards. Returns undefined if nothing is to be removed now.
+ * Frees the way for a Service that a claim from a backup blocks, because the two cannot share the address, or because the claim fills the
+ * quota. The claim keeps its address for a Service of the backup, either as an awaited holder or by a cooldown. This plan removes that
+ * holder, or ends that cooldown. The blocked Service stays as it is, and is planned again when an address is freed.
+ *
+ * Returns undefined if there is no such claim, or if it may still wait.
  */
 function clearObstacle(service: ServiceView, decision: Decision, facts: AllocationFacts): Planned | undefined {
   const { services, index, withhold, now } = facts
   const obstacle = findObstacle(decision, index, now)
   if (obstacle === undefined || obstacle.until !== undefined) return undefined
   const by = obstacle.holder
-  if (services.has(by) && index.serviceOf(by) === undefined) return undefined // The claim may be another installation's.
+  if (services.has(by) && index.serviceOf(by) === undefined) return undefined // not our Service: maybe another installation's claim
   const current = { ips: service.ips, pool: service.allocatedFromPool }
   const withheld = withhold?.({ key: by, service: undefined, loses: [], releases: true, changesStatus: false })
   if (withheld !== undefined) return keepWithheld(service.key, withheld, current, index)
@@ -259,7 +270,10 @@ function joinEvents(events: readonly ServiceEvent[]): string | undefined {
   return events.length === 0 ? undefined : events.map(({ reason, message }) => `${reason}: ${message}`).join('\n')
 }
 
-/** Plans the release of a deleted Service's claims. `living` is the uid of the Service that has its name now, if any. */
+/**
+ * Plans the release of a deleted Service's claims, except those from a backup that still wait for it. `living` is the uid of the Service
+ * that has its name now, if any.
+ */
 function planGone(key: ServiceKey, { index, withhold, now }: AllocationFacts, living?: string): Planned {
   const claims = index.claimsOf(key).filter((claim) => claimWaitsUntil(claim, key, now) === undefined)
   const effects = releaseClaims(claims, key, index, now, living === undefined ? undefined : { uid: living, isServed: true })
@@ -270,7 +284,10 @@ function planGone(key: ServiceKey, { index, withhold, now }: AllocationFacts, li
   return { ...doNothing(key, { decision: 'Cleared', why: 'ServiceGone' }, index, 'Nothing'), effects, frees: true }
 }
 
-/** Lets a Service keep its addresses because its changes are withheld. It is planned again when the reason has ended. */
+/**
+ * Lets a Service keep its addresses because its changes are withheld. A freed address cannot help it, so it is recorded as waiting for
+ * `Pools`.
+ */
 function keepWithheld(key: ServiceKey, refusal: Withheld, current: Pick<Refused, 'ips' | 'pool'>, index: AddressIndex): Planned {
   return doNothing(key, { decision: 'Refused', refusal, ...current, lost: undefined }, index, 'Pools')
 }

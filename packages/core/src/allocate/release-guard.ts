@@ -1,6 +1,8 @@
 /**
- * The guard that every plan must pass. It finds the addresses that Services would lose to an edit of the configuration (losses.ts), has
- * these losses evaluated (evaluate-losses.ts), and withholds the writes that must wait.
+ * The guard that `plan` asks before it changes a Service. A "loss" is an address that a Service would have to give up although its own
+ * request has not changed, usually after an edit of the pools (losses.ts). evaluate-losses.ts decides for all losses together: a few are
+ * delayed for some seconds, and many are held until an operator confirms them. This class keeps that result, and withholds the writes that
+ * must wait.
  */
 import type { Withheld } from '../addresses/decision.ts'
 import type { ServiceKey, ServiceView } from '../facts.ts'
@@ -9,10 +11,13 @@ import { findLoss, findLosses, type Loss, type LossFacts } from './losses.ts'
 import type { Intent } from './plan.ts'
 
 interface GuardOptions extends LossFacts {
+  /** The current Services. The guard reads this map again at each evaluation. */
   readonly services: ReadonlyMap<ServiceKey, ServiceView>
+  /** Returns the operator's confirmation and the monotonic time, as they are at the moment of the call. */
   readonly lossContext: () => Omit<LossContext, 'noPools' | 'isStart'>
   /** Returns the time in milliseconds since the epoch. */
   readonly wallNow: () => number
+  /** Called after each evaluation, even if nothing has changed. `whyWithheld` can cause one, so this may run in the middle of a plan. */
   readonly onEvaluated?: (after: GuardState, before: GuardState) => void
 }
 
@@ -20,6 +25,7 @@ interface GuardOptions extends LossFacts {
 export interface Doubts {
   /** Whether all objects could be read. If not, nothing is released, because an unreadable object may still use the address. */
   readonly factsComplete: boolean
+  /** Another controller assigns addresses (other-allocator.ts), so no Service's addresses are changed. */
   readonly otherAllocatorActive: boolean
 }
 
@@ -35,11 +41,15 @@ export class ReleaseGuard {
     return this.#state
   }
 
-  /** Updates `state`. Call it at startup, after each edit by an operator, and when a delay ends. O(Services) */
+  /**
+   * Updates `state`. Call it at startup, after each edit by an operator, and when a delay ends. O(Services) It does nothing before the
+   * first valid configuration.
+   */
   evaluateLosses(): void {
     const { services, index, lossContext, wallNow, onEvaluated } = this.#options
     if (index.pools === undefined) return
     const before = this.#state
+    // Each evaluation returns a new object, so only the first one sees the initial state.
     const isStart = before === INITIAL_GUARD_STATE
     const losses = findLosses(services.values(), this.#options, wallNow())
     this.#state = evaluateLosses(before, losses, { ...lossContext(), noPools: index.pools.size === 0, isStart })
@@ -50,7 +60,7 @@ export class ReleaseGuard {
     return findLoss(service, this.#options, this.#options.wallNow())
   }
 
-  /** Returns why the planned changes to a Service must wait, or undefined if they may be made. */
+  /** Returns why the planned changes to a Service must wait, or undefined if they may be made. It may update `state` (see `#whyKept`). */
   whyWithheld({ service, loses, releases, changesStatus }: Intent, doubts: Doubts): Withheld | undefined {
     if (!doubts.factsComplete && (releases || loses.length > 0)) return { why: 'FactsIncomplete' }
     if (doubts.otherAllocatorActive && changesStatus) return { why: 'OtherAllocatorActive' }
@@ -58,9 +68,11 @@ export class ReleaseGuard {
   }
 
   /**
-   * Returns why the Service keeps its addresses despite a loss. A loss can also arise between edits of the configuration, when a label of
-   * the Service changes or its reservation gets a free address, so a new loss is evaluated here. An address without a claim is not: it
-   * comes from another writer, and is replaced at once.
+   * Returns why the Service keeps its addresses despite a loss, or undefined if it may lose them.
+   *
+   * A loss can arise without an edit of the configuration, when a label of the Service changes or its reservation gets a free address. So a
+   * loss that the state does not know causes a new evaluation. The exception is an address without an AddressClaim: another program has
+   * written it into the status, and it is replaced at once.
    */
   #whyKept(service: ServiceView): Withheld | undefined {
     const loss = this.findLoss(service)

@@ -1,11 +1,12 @@
 /**
  * Keeps addresses with their Services while a backup is restored. The objects arrive one by one, in any order, with new uids and without
- * statuses, so both sides wait. A restored claim waits for the Services that it names. A restored Service that cannot have its former
- * addresses waits before it takes others, because those may belong to a Service that comes later.
+ * statuses, so both sides wait. A restored AddressClaim ("claim") waits for the Services that it names, its "awaited holders". A restored
+ * Service that cannot have its former addresses waits before it takes others, because those may belong to a Service that comes later.
  *
- * A restored claim awaits its Services for a day, unless something outranks it (addresses/precedence.ts). For five minutes no other
- * Service can get the address. For the remainder of the day the address is in cooldown: another Service gets it only if it requests it or
- * finds no other. A cooldown names only one Service, so a claim with a sharing key keeps its holders instead.
+ * A restored claim awaits its Services for a day, unless something outranks it (addresses/precedence.ts). For five minutes another Service
+ * can only share the address, unless it already uses it (`findClash`). For the remainder of the day the address is in cooldown: the claim
+ * has no holder, and another Service gets the address at most if it requests it or finds no other. A cooldown names only one Service, so a
+ * claim with a sharing key keeps its holders instead.
  *
  * The annotation `status.clarion.dev/backup` has a copy of what cannot be computed again. On a Service it holds the name and the
  * addresses, and nothing that would differ after the Service is created again.
@@ -14,8 +15,8 @@
  *   as restored while it has no condition, or a condition that marks it as restored.
  * - A claim counts as restored if it lacks `status.since`, or if `metadata.managedFields` shows that another program created it.
  *   Clocks cannot tell: a claim may be restored within a second of its creation.
- * - Each change of a restored claim is one write, so no crash forgets its address. No status is written for a uid from the backup, so
- *   the phase Releasing is not needed.
+ * - Each change of a restored claim is one write, so no crash forgets its address. No status is written for a uid from the backup, so a
+ *   release skips the phase Releasing, whose purpose is to stop such writes.
  * - When a restored Service arrives, it replaces the holder of its name in the claim. The same write lists the holders that are still
  *   awaited, in `status.clarion.dev/restore`.
  */
@@ -37,6 +38,9 @@ export interface Obstacle {
   readonly until: number | undefined
 }
 
+/**
+ * Returns the awaited holder, or the restored cooldown, that is behind a refusal or a lost address. plan.ts removes it when its time is up.
+ */
 export function findObstacle(decision: Decision, index: AddressIndex, now: number): Obstacle | undefined {
   return findClash(decision, index, now) ?? findInQuota(decision, index)
 }
@@ -59,6 +63,7 @@ function findClash(decision: Decision, index: AddressIndex, now: number): Obstac
   )
   const claim = clash && index.claimAt(clash.ip)
   if (clash === undefined || claim === undefined) return undefined
+  // `lost` concerns an address in the Service's status, and `refusal` one that it requests.
   const isInUse = clash === lost
   const holder = awaitedHolders(claim).find(({ service, uid }) => {
     const present = index.serviceOf(service)
@@ -88,6 +93,7 @@ export function findFormerIps(service: ServiceView, index: AddressIndex, now: nu
   const claimed = index
     .claimsOf(service.key)
     .flatMap((claim) => (claimWaitsUntil(claim, service.key, now) === undefined ? [] : claim.address))
+  // If the restored claims name an address that the Service's own backup annotation lacks, the claims win.
   return claimed.every((ip) => service.formerIps?.includes(ip)) ? service.formerIps : claimed
 }
 

@@ -1,6 +1,10 @@
 /**
  * Decides which nodes may announce a Service in layer 2, and in which order. The result does not depend on which speakers are alive:
  * each speaker applies that itself (elect.ts).
+ *
+ * A "candidate" is a node that may announce the Service. The candidates are sorted by a hash of node and address (`rank`), so that all
+ * speakers compute the same order. A candidate is "unavailable" if its Node has the condition NetworkUnavailable. To save memory, the
+ * optional lists of an Announcement are left out when they would tell no candidates apart.
  */
 import type { Ip } from '@clarion/inet'
 import { type AdvertisementView, type ConflictPolicy, compact, type NodeView, type ServiceKey } from '../facts.ts'
@@ -25,22 +29,25 @@ export interface Announcement {
   readonly advertisements: readonly AdvertisementView[]
   /** The nodes that may announce the Service, in election order. As a rule, the first whose speaker is alive is the owner. */
   readonly candidates: readonly string[]
-  /** The order that speakers use if they ignore preferredNodeSelectors. It is undefined if no advertisement has any. */
+  /** The candidates in the order that ignores preferredNodeSelectors. It is undefined if no advertisement has any. */
   readonly byHash?: readonly string[] | undefined
   /**
-   * The candidates that are neither cordoned nor unavailable, which the heartbeat election prefers. If all available ones are cordoned,
-   * these are the available ones. It is undefined if all candidates are alike.
+   * The candidates that will probably stay in service, which the election prefers: those that are neither cordoned nor unavailable. If all
+   * available ones are cordoned, these are the available ones. It is undefined if all candidates are alike.
    */
   readonly lasting?: readonly string[] | undefined
   /** The candidates with the condition NetworkUnavailable, if any. MetalLB leaves them out, so they come last in each order. */
   readonly unavailable?: readonly string[] | undefined
-  /** The candidates whose pods all terminate, while another candidate has a ready pod. They keep their place in each order. */
+  /**
+   * With externalTrafficPolicy Local, the candidates whose pods all terminate, while another candidate has a ready pod. They keep their
+   * place in each order.
+   */
   readonly terminating?: readonly string[] | undefined
   /** The nodes that are no candidates, each with the reason, in order of name. */
   readonly outOfTheRunning: readonly { readonly node: string; readonly why: OutOfTheRunning }[]
 }
 
-/** No node announces the Service. The reasons are MetalLB's reasons for withdrawing. */
+/** No node announces the Service in layer 2. Only this result has `why`, so `'why' in result` tells it from an Announcement. */
 export type NotAnnounced =
   NotAnnounceable | { readonly service: ServiceKey; readonly why: 'NoMatchingAdvertisement'; readonly pool: string }
 
@@ -105,6 +112,7 @@ export function withCordons(before: Announcement, cordoned: ReadonlySet<string>)
   return { ...before, lasting: findLasting(listAvailable(before), cordoned, before.candidates.length) }
 }
 
+/** `candidates` is the number of all candidates, including the unavailable ones. */
 function findLasting(available: readonly string[], cordoned: ReadonlySet<string>, candidates: number): Announcement['lasting'] {
   const uncordoned = without(available, cordoned)
   const lasting = uncordoned.length > 0 ? uncordoned : available
@@ -128,6 +136,7 @@ export function listWanted(
   return availableAndReady.length > 0 ? availableAndReady : ready
 }
 
+/** Returns `names` itself if `others` is empty, which `announce` tests by identity. */
 const without = (names: readonly string[], others: ReadonlySet<string>): readonly string[] =>
   others.size === 0 ? names : compact(names.filter((name) => !others.has(name)))
 
@@ -136,6 +145,7 @@ function formerOrder(before: Announcement | NotAnnounced | undefined, address: I
   return before === undefined || 'why' in before || before.ips[0] !== address ? [] : listAvailable(before)
 }
 
+/** Returns the available candidates in hash order. It relies on the unavailable ones being last. */
 function listAvailable({ candidates, byHash = candidates, unavailable }: Announcement): readonly string[] {
   return unavailable === undefined ? byHash : byHash.slice(0, -unavailable.length)
 }

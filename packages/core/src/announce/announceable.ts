@@ -12,7 +12,10 @@ export interface Announceable {
   readonly pool: PoolView
 }
 
-/** No protocol announces the Service. The reasons are MetalLB's reasons for withdrawing. */
+/**
+ * No protocol announces the Service. The reasons follow MetalLB's reasons for withdrawing. `IPNotAllowed` means that no single pool has all
+ * its addresses, and `InvalidIP` that its status has an entry that is no IP. Callers recognise this result by `why`.
+ */
 export type NotAnnounceable =
   | { readonly service: ServiceKey; readonly why: 'ServiceDeleted' | 'NotLoadBalancer' | 'NoIPAllocated' }
   | { readonly service: ServiceKey; readonly why: 'OtherClass'; readonly class: string | undefined }

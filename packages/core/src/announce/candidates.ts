@@ -5,14 +5,14 @@ import type { AnnounceFacts } from './facts.ts'
 
 /** Why a node of the cluster cannot announce a Service (metallb-compatibility.md#election). */
 export type OutOfTheRunning =
-  | 'NodeOutOfService' // only without gossip, which otherwise shows who is alive; MetalLB's speakers read no taints
+  | 'NodeOutOfService' // it has the out-of-service taint; this counts only without gossip, which otherwise shows who is alive
   | 'NodeLabeledExcludeBalancers'
   | 'NoMatchingAdvertisement' // none of the Service's advertisements selects the node
-  | 'NoLocalEndpoints'
+  | 'NoLocalEndpoints' // externalTrafficPolicy is Local, and no endpoint on the node can serve
 
 /**
- * Calico sets the condition NetworkUnavailable for seconds in each of its updates, while the node forwards as before. So a node keeps its
- * addresses and routes for this long.
+ * Calico sets the condition NetworkUnavailable for seconds in each of its updates, while the node forwards as before. So a speaker waits
+ * this long after that condition appears, before it gives up its addresses and routes because of it.
  */
 export const NETWORK_RESTART_MS = 30_000
 
@@ -72,14 +72,15 @@ export function selectsNode(ad: AdvertisementView, node: NodeView): boolean {
   return matchesAny(ad.nodeSelectors, node.labels)
 }
 
-/** Whether the Service has any endpoint that can serve, including endpoints without a node. */
+/** Whether the Service has any endpoint that can serve, including endpoints without a node. One that terminates may still serve. */
 export function anybodyServes(slices: readonly EndpointView[]): boolean {
   return slices.some((slice) => slice.servingElsewhere || slice.servingNodes.length > 0)
 }
 
 /**
- * Returns the candidates on which all pods of a Service with externalTrafficPolicy Local are terminating. A stopping server closes its
- * port long before its endpoint stops serving, so the election avoids these nodes. Returns undefined if all candidates are alike.
+ * Returns the candidates on which all pods of a Service with externalTrafficPolicy Local are terminating. A stopping server closes its port
+ * long before its endpoint stops serving, so the election avoids these nodes. Returns undefined if all candidates are alike, if the policy
+ * is Cluster, or if the Service opts out with clarion.dev/move-on-termination=false.
  */
 export function findTerminating(
   service: ServiceView,
@@ -88,6 +89,7 @@ export function findTerminating(
 ): readonly string[] | undefined {
   if (!service.onlyLocalEndpoints || service.staysOnTermination) return undefined
   const slices = facts.endpoints.get(service.key) ?? []
+  // `readyCounts[i]` is the number of ready endpoints on `servingNodes[i]`. Without that list, each node has one.
   const ready = new Set(slices.flatMap(({ servingNodes, readyCounts }) => servingNodes.filter((_, i) => readyCounts?.[i] !== 0)))
   const terminating = candidates.filter((node) => !ready.has(node))
   return terminating.length > 0 && terminating.length < candidates.length ? terminating : undefined

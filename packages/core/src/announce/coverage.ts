@@ -1,10 +1,17 @@
+/**
+ * Finds out whether the configuration lets anybody announce a Service, so that conditions and commands can tell a missing advertisement
+ * from an outage.
+ */
 import type { ConfigObjects } from '../config/objects.ts'
 import { matches } from '../config/selector.ts'
 import type { AdvertisementView, Configuration, ServiceView } from '../facts.ts'
 
 /** Whether any advertisement covers a Service's addresses, wherever its endpoints are. */
 export interface Coverage {
-  /** The kind of advertisement that covers the Service. `Others` means that another program announces it (`isLeftToOthers`). */
+  /**
+   * The kind of advertisement that covers the Service. `L2` says nothing about BGP. `Others` means that another program announces it:
+   * `coverage` never returns that, but a caller replaces `None` by it if `isLeftToOthers`.
+   */
   readonly by: 'L2' | 'OnlyBGP' | 'None' | 'Others'
   readonly pool: string
   /**
@@ -12,7 +19,7 @@ export interface Coverage {
    * L2Advertisement is.
    */
   readonly advertisements: readonly string[]
-  /** The advertisements that cover the pool and do not select the Service. */
+  /** The advertisements that cover the pool and do not select the Service. The list is left empty if `by` is `L2`. */
   readonly others: readonly string[]
 }
 

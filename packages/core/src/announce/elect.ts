@@ -1,3 +1,8 @@
+/**
+ * The basic election of layer 2, as in MetalLB. The candidates, which are the nodes that may announce an address, are sorted by `rank`, a
+ * hash of node and address. The first one that is alive owns the address. Speakers refine this with heartbeats and with the health of
+ * nodes.
+ */
 import type { Ip } from '@clarion/inet'
 import { compact } from '../facts.ts'
 import type { Rank } from './rank.ts'
@@ -23,6 +28,7 @@ export function updateElectionOrder(
   const added = new Set(nodes)
   // This keeps the former nodes that are still candidates, and leaves only the new nodes in `added`.
   const order = former.filter((node) => added.delete(node))
+  // An insertion needs about log2(n) hashes, and a whole sort needs n.
   const isSortingCheaper = added.size * Math.log2(nodes.length) >= nodes.length
   if (isSortingCheaper) return inElectionOrder(address, nodes, rank)
   for (const node of added) {

@@ -1,3 +1,8 @@
+/**
+ * Explains the layer 2 election of one Service to people: which node should own its address, and why each other node does not. `alive` has
+ * the nodes whose speakers run. A "candidate" is a node that may announce the Service. A node's health is its own speaker's verdict
+ * (node-health.ts).
+ */
 import { type HealthByNode, isBootWait, type NodeHealth } from '../node-health.ts'
 import { type Announcement, listWanted } from './announce.ts'
 import type { OutOfTheRunning } from './candidates.ts'
@@ -9,14 +14,15 @@ export type Standing =
   | 'Cordoned' // it could announce, and leaves the address to nodes that are not cordoned
   | 'NodeNetworkUnavailable' // it answers only if no other node can
   | 'PodsTerminating' // its pods all terminate, so it answers only if no node with a ready pod can
-  | 'Returning' // it ranks before the owner, and takes the address once the owner has heard it for long enough
-  | 'WaitsForProxy' // it has just booted, and takes no address from a living node
+  | 'Returning' // it ranks before the owner, and takes the address once the owner has heard its heartbeats for long enough
+  | 'WaitsForProxy' // it has just booted and its service proxy is not ready, so it takes no address from a living node
   | 'WaitsForCNIAgent' // it has not forwarded since its boot, so it answers only if no other node can
   | 'Unhealthy' // its health makes it rank last
   | 'NoSpeaker' // it could announce, but its speaker is no gossip member
   | 'NodeUnknown' // its speaker is a gossip member, but the cluster has no such Node
   | OutOfTheRunning
 
+/** The milder reasons to rank last. A node with one of them is still preferred to one that is isolated, or waits for its CNI agent. */
 const FAILED_CHECKS: readonly (string | undefined)[] = ['ForwardingOff', 'ProxyUnhealthy']
 
 /** A node that waits for its service proxy does not rank last. It keeps its rank, and only takes no address from a living node. */
@@ -25,6 +31,7 @@ const ranksLast = (health: NodeHealth | undefined): boolean => health?.effect ==
 /** Predicts which node owns the address once no failover is in progress. It ranks the nodes as the speakers do. */
 export function expectedOwner(announcement: Announcement, alive: ReadonlySet<string>, health?: HealthByNode): string | undefined {
   const { candidates, terminating, unavailable } = announcement
+  // `wanted` has the best class of candidates: if possible, those with a ready pod that are neither cordoned nor without a pod network.
   const wanted = new Set(listWanted(announcement))
   const isUnhealthy = (node: string): boolean => ranksLast(health?.get(node))
   const drawbacksWorstFirst: readonly ((node: string) => boolean | undefined)[] = [
@@ -68,6 +75,7 @@ export function explain(
     if (!alive.has(node)) return 'NoSpeaker'
     if (announcement.terminating?.includes(node)) return 'PodsTerminating'
     if (announcement.unavailable?.includes(node)) return 'NodeNetworkUnavailable'
+    // `lasting` has the candidates that are neither cordoned nor unavailable, and the unavailable ones were handled above.
     if (announcement.lasting?.includes(node) === false) return 'Cordoned'
     return at < ownerAt ? 'Returning' : 'NotOwner'
   }

@@ -6,6 +6,7 @@ import type { Configuration, EndpointView, NodeView, ServiceKey, ServiceView } f
  */
 export interface AnnounceFacts {
   readonly services: ReadonlyMap<ServiceKey, ServiceView>
+  /** The EndpointSlices of each Service. */
   readonly endpoints: ReadonlyMap<ServiceKey, readonly EndpointView[]>
   readonly nodes: ReadonlyMap<string, NodeView>
   readonly config: Configuration

@@ -1,6 +1,7 @@
 /**
- * Remembers the Services whose pool is gone. Such a Service keeps its IP until the controller moves it, which takes long during a release
- * hold. Meanwhile it is announced by the last configuration that had its pool, but with the present pods and nodes.
+ * Remembers the Services whose pool is gone. Such a Service keeps its IP until the controller moves it, which takes long if so many
+ * Services are affected that an operator must confirm it (a release hold). Meanwhile it is announced by the last configuration that had its
+ * pool, but with the present pods and nodes.
  */
 import { poolOfAll } from '../config/pool-of-all.ts'
 import type { Configuration, ServiceKey, ServiceView } from '../facts.ts'
@@ -13,10 +14,12 @@ export class FormerPools {
   readonly #facts: { readonly services: ReadonlyMap<ServiceKey, ServiceView> }
   readonly #kept = new Map<ServiceKey, { readonly ips: ServiceView['ips']; readonly config: Configuration }>()
 
+  /** `facts.services` is read at each call, so it must stay current. */
   constructor(facts: { readonly services: ReadonlyMap<ServiceKey, ServiceView> }) {
     this.#facts = facts
   }
 
+  /** Call it at each change of the configuration. A Service that has no pool in either configuration keeps its earlier entry. */
   noteChange(before: Configuration, after: Configuration): void {
     for (const [key, service] of this.#facts.services) {
       if (service.ips.length === 0 || poolOfAll(service, after.pools)) this.#kept.delete(key)

@@ -1,15 +1,20 @@
+/**
+ * Turns the layer 2 decisions about Services into one entry for each address. The speaker's main thread keeps this table, and sends the
+ * changes to its worker thread, which elects the owners and answers ARP and NDP.
+ */
 import type { Ip } from '@clarion/inet'
 import type { NodeView, ServiceKey } from '../facts.ts'
 import type { Announcement, NotAnnounced } from './announce.ts'
 import { sameEntry, type TableDelta, type TableEntry, tableEntry } from './table-entry.ts'
 
+/** The nodes that may announce a Service, or with the field `why` the reason why none does. */
 type Decision = Announcement | NotAnnounced
 
 /** The input for one update of the table. */
 export interface TableChange {
-  /** The Services that were just decided again, each with its new and its previous decision. */
+  /** The Services that were just decided again, each with its new decision (`now`) and its previous one. */
   readonly decided: readonly { readonly now: Decision; readonly before: Decision | undefined }[]
-  /** The current decisions of all Services. */
+  /** The current decisions of all Services. They must already include the new ones in `decided`. */
   readonly decisions: ReadonlyMap<ServiceKey, Decision>
   /** The node whose table this is. */
   readonly self: NodeView
@@ -27,6 +32,7 @@ export class LiveTable {
   /** The Services of each address that several Services show. For any other address, its entry names the only Service. */
   readonly #sharers = new Map<Ip, ReadonlySet<ServiceKey>>()
 
+  /** The current entries. */
   get now(): ReadonlyMap<Ip, TableEntry> {
     return this.#table
   }
@@ -71,6 +77,7 @@ export class LiveTable {
   }
 }
 
+/** Returns the addresses that a decision announces. */
 function shownBy(decision: Decision | undefined): readonly Ip[] {
   return decision === undefined || 'why' in decision ? [] : decision.ips
 }

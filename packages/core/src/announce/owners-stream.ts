@@ -1,18 +1,19 @@
 /**
  * The format of a speaker's `/owners`, an endless HTTP response with one JSON object per line. The first lines give the whole state, and
  * later ones only the changes. The stream covers the addresses of the speaker's own node and the moves to it, and with `?all` those of
- * every node on its links.
+ * every node on its links, which are the interfaces that it announces on. A "move" is a change of an address's owner.
  *
  * Speakers before 0.3.0 answer 404. As in speaker-state.ts, fields and values are only added. Times are RFC 3339.
  */
 import type { AddressState, LinkState, SpeakerState, STATE_VERSION } from './speaker-state.ts'
 
-/** The speaker sends a line at least this often, so that a client notices when it has died. */
+/** The speaker sends a line at least at this interval, so that a client notices when the speaker has died. */
 export const OWNERS_PING_MS = 3_000
 
 export interface OwnersLine {
   readonly apiVersion: typeof STATE_VERSION
   readonly at: string
+  /** This field and the next three are missing from a line that has no news for them. */
   readonly speaker?: SpeakerSummary | undefined
   readonly addresses?: readonly AddressState[] | undefined
   /** The stream no longer names an owner for these addresses. */
@@ -31,9 +32,9 @@ export interface SpeakerSummary {
   readonly links: readonly LinkState[]
   /** The nodes that the speaker knows by gossip or heartbeats. It is null if the speaker has no gossip, or has only just started. */
   readonly members: readonly string[] | null
-  /** The nodes that fell silent without leaving. Gossip keeps them among the members for some seconds. */
+  /** The nodes whose heartbeats have stopped without a goodbye. Gossip keeps them among the members for some seconds. */
   readonly lost: readonly { readonly node: string; readonly since: string }[]
-  /** The nodes that the speaker has lost in the last ten minutes, as in `/state`. */
+  /** How many times the speaker has lost the heartbeats of each node in the last ten minutes, as in `/state`. */
   readonly losses?: SpeakerState['losses']
   readonly health?: SpeakerState['health']
   /** When the speaker's history of moves begins, or null if it keeps none. */
@@ -43,6 +44,7 @@ export interface SpeakerSummary {
 export interface AddressMove {
   readonly address: string
   readonly service: string
+  /** The former owner, and in `to` the new one. */
   readonly from: string
   readonly to: string
   readonly at: string

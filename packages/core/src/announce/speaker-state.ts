@@ -3,6 +3,9 @@
  * Service as the speaker sees it. The responses have no secrets, and long lists are truncated to keep them readable.
  *
  * The client may be of another version. Within v1 fields and values are only added: ignore unknown ones.
+ *
+ * A "link" is a network interface of the node. A "member" is a node whose speaker takes part in the gossip. "Missing before" names the
+ * first release that sends a field.
  */
 import type { NodeHealth } from '../node-health.ts'
 import type { Standing } from './explain.ts'
@@ -55,6 +58,7 @@ export interface SpeakerState extends ResponseHeader {
   readonly sessions?: Some<{ readonly name: string; readonly state: string; readonly routesSent: number }> | undefined
   /** The addresses whose packets a router seems to filter. Missing before 0.9.0. */
   readonly routerNotAnswering?: Some<RouterNotAnswering> | undefined
+  /** The node's interfaces, including those that are not used for announcing. */
   readonly links: Some<LinkState>
   /** Addresses that this node answers for, or would if it could. */
   readonly addresses: Some<AddressState>
@@ -105,8 +109,8 @@ export interface OwnerState {
   readonly because: string
   readonly member: string | null
   /**
-   * The owner answers with the MAC of the node named here, whose speaker restarts, so that traffic stays on that node. Missing before
-   * 0.3.0.
+   * The node whose speaker restarts, and for which the owner "stands in": the owner answers with that node's MAC, so that traffic stays
+   * there. Missing before 0.3.0.
    */
   readonly standsInFor?: string | undefined
   /** False means that this speaker is the owner, but does not answer. */
@@ -119,6 +123,7 @@ export interface OwnerState {
   readonly conflict?: MachineState | undefined
 }
 
+/** A machine on the LAN, and the interface on which it was heard. */
 export interface MachineState {
   readonly mac: string
   readonly interface: string
@@ -126,6 +131,7 @@ export interface MachineState {
   readonly node?: string | undefined
 }
 
+/** A node, and the interface of this speaker's node on which it answers or, in `unheard`, should be heard. */
 export interface LinkOwner {
   readonly interface: string
   readonly node: string
@@ -158,6 +164,6 @@ export interface CandidateState {
   readonly node: string
   /** The node's place in the election, beginning with 1. It is null if the node is no candidate. */
   readonly rank: number | null
-  /** One of core's `Standing`, or a value of a later version. */
+  /** Why the node does or does not answer: one of `Standing` (explain.ts), or a value of a later version. */
   readonly standing: Standing | (string & {})
 }

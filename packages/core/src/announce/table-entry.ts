@@ -4,16 +4,22 @@ import { type Announcement, type Interfaces, interfacesOn } from './announce.ts'
 
 /**
  * All that the speaker's worker thread needs to elect the owner of one address and to answer for it. It is plain data, because it is sent
- * from the main thread.
+ * from the main thread. All lists have names of nodes.
  */
 export interface TableEntry {
   readonly address: Ip
   readonly service: ServiceKey
-  /** The nodes that may announce the address, in the order of their hashes, whether their speakers are alive or not. */
+  /**
+   * The nodes that may announce the address, whether their speakers are alive or not. They are sorted by a hash of node and address, and
+   * unlike `Announcement.candidates` ignore preferredNodeSelectors.
+   */
   readonly candidates: readonly string[]
   /** The candidates in the order of preferredNodeSelectors. This order applies only while all gossip members support it. */
   readonly preferred?: readonly string[] | undefined
-  /** The candidates that are neither cordoned nor unavailable. Undefined means that all candidates are alike. */
+  /**
+   * The candidates that are neither cordoned nor `unavailable`, or if there are none, the available ones. Undefined means that all
+   * candidates are alike.
+   */
   readonly lasting?: readonly string[] | undefined
   /** The candidates with the condition NetworkUnavailable, if any. They come last in both orders. */
   readonly unavailable?: readonly string[] | undefined
@@ -23,7 +29,7 @@ export interface TableEntry {
   readonly rankedBy: Ip
   /** The interfaces on which this node announces the address. The list is empty if no advertisement selects the node. */
   readonly interfaces: Interfaces
-  /** What to do if another machine answers for the address. Undefined means `warn`. */
+  /** What to do if another machine answers for the address. Undefined means `warn`, but `yield` for the address of the node's gateway. */
   readonly conflict?: ConflictPolicy | undefined
 }
 
@@ -34,6 +40,7 @@ export function tableEntry(announcement: Announcement, address: Ip, self: NodeVi
   const { service, candidates, byHash, lasting, unavailable, terminating, ips, conflict } = announcement
   const interfaces = interfacesOn(announcement, self)
   const optional = {
+    // `byHash` is set only if there are preferredNodeSelectors, and the announcement's `candidates` are then in their order.
     ...(byHash && { preferred: candidates }),
     ...(lasting && { lasting }),
     ...(unavailable && { unavailable }),

@@ -1,6 +1,9 @@
 /**
  * Why no node answers for a Service: one reason, one message and one remedy for each case. The speaker's log, the condition
  * clarion.dev/Announced and the command line all use them.
+ *
+ * A "candidate" is a node that may announce the Service, and a "link" is an interface of a node. A "standing" says why one node does or
+ * does not answer (explain.ts). A message must not contain a full stop followed by a space, because `readUnanswered` splits there.
  */
 import { HEALTH_WORDS } from '../node-health.ts'
 import type { Announcement, Interfaces, NotAnnounced } from './announce.ts'
@@ -114,8 +117,8 @@ export const OF_NODE: { readonly [W in NodeReason | Standing]: Words } = {
 }
 
 /**
- * Returns why no node answers for a Service, or undefined if all its addresses are answered. `alive` has the nodes whose speakers are
- * heard, and `own` is the problem that the owner's speaker has found with itself, if any.
+ * Returns why no node answers for a Service, or undefined if all its addresses are answered. `alive` has the nodes whose speakers run, and
+ * `own` is the problem that the owner's speaker has found with itself, if any.
  */
 export function unanswered(
   decision: Announcement | NotAnnounced,
@@ -123,7 +126,9 @@ export function unanswered(
   own?: NodeFault & { readonly why: OwnFault },
 ): Unanswered | undefined {
   if (own?.why === 'ConfigNotLoaded') return ofNodes([own])
+  // A decision with `why` is a refusal of the whole Service.
   if ('why' in decision) return ofService(decision.why)
+  // `outOfTheRunning` has the nodes that are no candidates, each with its reason.
   const { candidates, outOfTheRunning } = decision
   if (candidates.length === 0) return ofNodes(outOfTheRunning)
   if (elect(candidates, alive) === undefined) return ofNodes(candidates.map((node) => ({ node, why: 'NoSpeaker' })))

@@ -3,18 +3,20 @@
  * ClarionNodeLostRepeatedly share these numbers and texts.
  */
 
+/** The window in which a speaker counts its losses of a node's heartbeats. */
 export const LOSSES_WITHIN_MS = 600_000
 const MIN_LOSSES = 3
 
-/** One speaker has lost the heartbeats of the node this often in the last ten minutes. */
+/** One speaker has lost the heartbeats of the node `count` times in the last ten minutes. */
 export interface NodeLosses {
   readonly node: string
   readonly count: number
 }
 
-/** Takes the counts of all speakers, and returns the highest one of each node that was lost too often. */
+/** Takes the counts of all speakers, and returns the highest one of each node that some speaker has lost at least MIN_LOSSES times. */
 export function findUnsteadyNodes(reports: readonly (readonly NodeLosses[])[]): readonly NodeLosses[] {
   const often = reports.flat().filter(({ count }) => count >= MIN_LOSSES)
+  // The counts ascend, and a Map keeps the last entry of each node.
   return [...new Map(often.toSorted((a, b) => a.count - b.count).map((losses) => [losses.node, losses])).values()]
 }
 

@@ -2,8 +2,9 @@
  * Finds the addresses in pools that the cluster itself uses for nodes, pods or cluster IPs. Some single-node clusters do that on purpose.
  * So such a pool is valid, but gets a warning, and these addresses are assigned last.
  *
- * Addresses in spec.externalIPs are assigned last too, because Envoy Gateway lists a Gateway's address there. Any tenant can write that
- * field, so it must not block a pool, and it causes a warning only when another Service has the address.
+ * Addresses in spec.externalIPs are assigned last too, because the nodes forward them to the Service that lists them. Envoy Gateway, for
+ * example, lists a Gateway's address there. Any tenant can write that field, so it must not block a pool, and it causes a warning only when
+ * another Service has the address.
  */
 import {
   BITS,
@@ -36,7 +37,7 @@ export interface ClusterNetworks {
   readonly serviceCidrs?: ReadonlyMap<string, readonly Cidr[]> | undefined
 }
 
-/** RFC 4291, 2.6.1: every router answers for the first address of a network, and so do nodes, because they forward. */
+/** RFC 4291, 2.6.1: every router answers for the first address of an IPv6 subnet, and so do nodes, because they forward. */
 const ANYCAST = 'the subnet-router anycast address of the nodes'
 const HOSTS = 2n ** 64n // the number of addresses in an IPv6 /64
 
@@ -50,6 +51,7 @@ interface Used {
   readonly node?: string | undefined
 }
 
+/** One CIDR of a pool. */
 interface Block {
   readonly pool: string
   readonly cidr: Cidr
@@ -60,7 +62,10 @@ export interface PoolsInCluster {
   readonly warnings: readonly ConfigFault[]
 }
 
-/** Adds `usedByCluster` and `nodeIps` to the pools, and warns of the overlaps. O((pools + networks) log pools) */
+/**
+ * Adds `usedByCluster` and `nodeIps` to the pools, and warns of the overlaps. O((pools + networks) log pools) The search assumes that the
+ * pools do not overlap each other.
+ */
 export function poolsInCluster(pools: readonly PoolView[], networks: ClusterNetworks): PoolsInCluster {
   const byFamily = Map.groupBy(
     pools.flatMap(({ name, cidrs }) => cidrs.map((cidr): Block => ({ pool: name, cidr }))),
@@ -111,6 +116,7 @@ function* usedBy({ nodes, services, serviceCidrs }: ClusterNetworks): IterableIt
       const what = `${isAddress(cidr) ? 'an address' : 'the pod network'} of node ${node}`
       yield { cidr, fault: 'AddressOfNode', what, node: isAddress(cidr) ? node : undefined }
       if (cidr.family !== 'ipv6' || !isAddress(cidr)) continue
+      // A Node does not give the length of its subnet, so a /64 is assumed.
       const first = cidr.first - (cidr.first % HOSTS)
       anycast.set(first, { ...cidr, first })
     }
@@ -120,6 +126,7 @@ function* usedBy({ nodes, services, serviceCidrs }: ClusterNetworks): IterableIt
   for (const { name, cidr } of known) {
     yield { cidr, fault: 'AddressOfService', what: `the network of cluster IPs of ServiceCIDR ${name}` }
   }
+  // A cluster IP counts on its own only if no ServiceCIDR contains it.
   for (const [key, { clusterIps = [] }] of services ?? []) {
     for (const ip of clusterIps) {
       const cidr = known.some((serviceCidr) => cidrContains(serviceCidr.cidr, ip))
@@ -131,6 +138,7 @@ function* usedBy({ nodes, services, serviceCidrs }: ClusterNetworks): IterableIt
   yield* externalIpsOf(services ?? new Map())
 }
 
+/** Yields the spec.externalIPs of all Services, except those that the same Service also has in its status. */
 function* externalIpsOf(services: NonNullable<ClusterNetworks['services']>): IterableIterator<Used> {
   const listedBy = new Map<Ip, ServiceKey>()
   for (const [key, { externalIps = [], ips = [] }] of services)

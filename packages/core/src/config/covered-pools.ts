@@ -1,3 +1,4 @@
+/** Resolves which pools an L2Advertisement or a BGPAdvertisement covers. `at` gives the place of a field, for errors and warnings. */
 import type { PoolView } from '../facts.ts'
 import { byText, type ConfigFault, faultAt, itemOf, type Place, quote } from './fault.ts'
 import type { LabelSelector } from './objects.ts'
@@ -21,7 +22,8 @@ export function indexPools(pools: readonly PoolView[]): PoolIndex {
 
 /**
  * Returns the pools of an advertisement: the named and the selected ones, or all if it has neither list. A named pool that does not exist
- * is only a warning, because it may be created later. All advertisements for all pools share the index's set of names.
+ * is only a warning, because it may be created later. Advertisements without either list all get the same Set object, and callers group
+ * them by that identity.
  */
 export function readCoveredPools(
   { ipAddressPools, ipAddressPoolSelectors }: Covering,
@@ -41,7 +43,10 @@ export function readCoveredPools(
   }
 }
 
-/** Checks a list of object names. A name that is listed twice is an error, and one that does not exist is a warning. */
+/**
+ * Checks a list of object names. A name that is listed twice is an error, and one that does not exist is a warning. `seen` has all listed
+ * names, whether they exist or not.
+ */
 export function readNames(
   written: readonly string[],
   place: Place,

@@ -1,4 +1,7 @@
-/** What tells an operator's deletion of objects from the deletion of their CRD, which removes them too. */
+/**
+ * Deleting a CRD deletes its objects one by one, and the kind last. At first that looks as if an operator had deleted the objects on
+ * purpose. These times and signs tell the two cases apart (keep-config.ts).
+ */
 import type { ServiceKey, ServiceView } from '../facts.ts'
 
 /** If a kind still exists this long after its last object was deleted, the deletion was deliberate. */

@@ -1,7 +1,7 @@
 /**
- * Handles duplicates, which are pools with exactly the same addresses. The webhook admits them, because tools rename a pool by creating
- * the new one before they delete the old one. Duplicates still overlap, so the last valid configuration stays in force until one is
- * deleted.
+ * Handles duplicates, which are pools with exactly the same addresses. The webhook admits them, because tools rename a pool by creating the
+ * new one before they delete the old one. While both exist, they overlap, which makes the configuration invalid. Running programs then go
+ * on with their last valid one. A controller that starts meanwhile has none, and gets one from `readWithoutDuplicates`.
  */
 import { cidrText } from '@clarion/inet'
 import type { Configuration } from '../facts.ts'
@@ -10,18 +10,23 @@ import type { ConfigObject, ConfigObjects, IPAddressPoolSpec } from './objects.t
 import { readPools } from './pools.ts'
 import { type ConfigContext, readConfig } from './read-config.ts'
 
-/** Returns a text that is equal for pools with the same addresses. A pool with errors equals no other. */
+/**
+ * Returns a text that is equal for pools with the same addresses, if they split into the same CIDRs. A pool with errors gets its name, and
+ * so equals no other.
+ */
 export function addressFingerprint(pool: ConfigObject<IPAddressPoolSpec>): string {
   const { pools, faults } = readPools([pool])
   return faults.length > 0 ? pool.name : pools.flatMap(({ cidrs }) => cidrs.map(cidrText).sort()).join()
 }
 
 /**
- * Reads the configuration without the younger one of duplicate pools, for a controller that starts while they exist and so has no last
- * valid configuration.
+ * Reads the configuration with only the oldest of each set of duplicate pools.
  *
- * It returns undefined unless the remaining pools equal those of the stored copy `kept`. The speakers have refused any later edit, so
- * that edit would move Services to addresses that nobody announces.
+ * `kept` is the copy of the last valid configuration that the controller stores in a ConfigMap. The remaining pools must equal those of
+ * that copy. Otherwise the pools were edited after the duplicate appeared. The speakers have refused that edit, like all of the invalid
+ * configuration, so following it would move Services to addresses that nobody announces.
+ *
+ * Returns undefined if the pools differ, if there is no copy, or if the configuration has other errors.
  */
 export function readWithoutDuplicates(
   objects: ConfigObjects,
@@ -35,6 +40,7 @@ export function readWithoutDuplicates(
   return 'config' in read ? read.config : undefined
 }
 
+/** Returns a text that is equal for lists of pools with the same names and specs, in any order. */
 function describePools(pools: ConfigObjects['pools']): string {
   return pools
     .map(({ name, spec }) => JSON.stringify([name, spec]))

@@ -7,12 +7,13 @@ export interface ConfigFault {
   readonly field: string
   /** The faulty value. It is empty if the problem is that something is missing. */
   readonly entry: string
-  /** A message that stands alone, because it names object and field. It contains MetalLB's words where tools match on them. */
+  /** A message that stands alone, because it names object and field. It contains MetalLB's wording where other tools search for that. */
   readonly message: string
   /** The nodes that a BGP fault affects, sorted. It is undefined if all are affected, or if the nodes are unknown. */
   readonly nodes?: readonly string[]
 }
 
+/** The kind of a problem, as one word. Those that end in `Twice` mean that something is written or defined more than once. */
 export type ConfigFaultWord =
   | 'PoolWithoutAddresses'
   | 'PoolNameTwice'
@@ -28,7 +29,7 @@ export type ConfigFaultWord =
   | 'ValueTwice'
   | 'AddressesAndFromPool'
   | 'NoAddresses'
-  | 'StaticOnly'
+  | 'StaticOnly' // an exclusion has a field that only a Static reservation may have
   | 'AllowWithoutNamespace'
   | 'QuotaForNobody'
   | 'QuotaOfNothing'
@@ -70,9 +71,9 @@ export type ConfigFaultWord =
   | 'HoldTimeZero'
   | 'GracefulRestartWithoutBFD'
   | 'RouterIDShared'
-  | 'RestInvalid'
+  | 'RestInvalid' // the pool's annotation for cooldowns, clarion.dev/rest-released
   | 'OrderInvalid'
-  | 'ConflictInvalid'
+  | 'ConflictInvalid' // the pool's annotation clarion.dev/conflict
   | 'NetBoxInvalid'
   | 'HostBitsSet'
   | 'AddressOfNode'
@@ -87,6 +88,7 @@ export interface Place {
   readonly field: string
 }
 
+/** Builds a fault. `entry` is the faulty value, and `what` the message without the place. */
 export function faultAt(place: Place, fault: ConfigFaultWord, entry: string, what: string): ConfigFault {
   return { fault, ...place, entry, message: `${place.object}, ${place.field}: ${what}` }
 }

@@ -3,12 +3,16 @@
  * pool and advertisement (allocation.md). The last objects of a missing kind are then "kept": speakers go on announcing by them, until
  * there are new ones or no address depends on them.
  *
- * - The last pools are always kept. The controller's release guard decides whether a Service keeps its address, and the Service's status
- *   shows the result.
+ * - The last pools are kept however they were deleted. The controller decides separately whether a Service keeps its address
+ *   (allocate/release-guard.ts), and the Service's status shows the result.
  * - The last advertisements may have been deleted on purpose, or one by one with their CRD, and the difference shows only later. So they
- *   stay for DELIBERATE_MS. They are kept for good if the kind is gone, if a relist found it empty, or if the pools went too.
+ *   stay for ten seconds (DELIBERATE_MS). They are kept beyond that if the kind is gone, if a relist found it empty, or if the pools went
+ *   too.
  * - One of several advertisements stays for a second (FOLLOW_MS), in which its pool may be deleted too. The pool's Services then keep the
  *   advertisement (announce/former-pools.ts).
+ *
+ * This file has the rules for pools and L2Advertisements, and bgp/keep-bgp.ts those for the BGP kinds. All times are monotonic
+ * milliseconds.
  */
 import { keepBgp, type OpenDeletions } from './bgp/keep-bgp.ts'
 import { DELIBERATE_MS, FOLLOW_MS, type Signs } from './deletion.ts'
@@ -23,10 +27,14 @@ export interface KeptConfig {
   readonly objects: ConfigObjects
   /** The kinds of which no object is left, and whose last objects stay in force. */
   readonly kept: readonly KeptKind[]
-  /** All L2Advertisements were deleted. They stay until this time, by which it shows whether the operator meant that. */
+  /**
+   * Set while all L2Advertisements are deleted, and it is still open whether the operator meant that. They stay until this time, and longer
+   * while their watch is interrupted.
+   */
   readonly openUntil: number | undefined
-  /** Until this time, deleted L2Advertisements stay in force beside the remaining ones. */
+  /** Until this time, deleted L2Advertisements stay in force beside the remaining ones. They stay longer while no pool exists. */
   readonly graceUntil?: number | undefined
+  /** For each BGP kind whose deletions are being delayed, the time of the first one. */
   readonly bgpDeletions?: OpenDeletions | undefined
   /** The times at which deletions of BGP objects take effect. */
   readonly bgpDueAt?: readonly number[] | undefined
@@ -49,11 +57,12 @@ export const keepsObjects = ({ kept, openUntil, graceUntil, bgpDeletions }: Kept
   kept.length > 0 || openUntil !== undefined || graceUntil !== undefined || Boolean(bgpDeletions?.size)
 
 /**
- * Returns the configuration in force, given the objects that were just `read`. Call it again at each time that the result names, and
- * after each change of Services while deleted objects are kept.
+ * Returns the configuration in force, given the objects that were just `read`. `before` is the previous result. Call it again at
+ * `openUntil`, `graceUntil` and each time in `bgpDueAt`, and after each change of Services while deleted objects are kept.
  */
 export function keepConfig(before: KeptConfig, read: ConfigObjects, signs: Signs): KeptConfig {
   const { keptL2, keptBgp } = before
+  // The previous result has narrowed advertisements. Start from them as they were written, and narrow them again below.
   const asWritten = withAdvertisements(before, keptL2?.asWritten, keptBgp?.asWritten)
   const withDeleted = keepDeleted(asWritten, read, signs)
   if (!keepsObjects(withDeleted)) return withDeleted
@@ -89,6 +98,7 @@ function withAdvertisements(
   }
 }
 
+/** Adds to `read` the deleted objects that stay in force by the rules of time and kind, whether or not an address needs them. */
 function keepDeleted(before: KeptConfig, read: ConfigObjects, signs: Signs): KeptConfig {
   const next = keepLayer2(before, read, signs)
   const { bgp: objects, keptBgpKinds: kept = [] } = before.objects
@@ -103,6 +113,7 @@ function keepDeleted(before: KeptConfig, read: ConfigObjects, signs: Signs): Kep
   }
 }
 
+/** Applies the rules of this file's head comment to the pools and the L2Advertisements. */
 function keepLayer2(before: KeptConfig, read: ConfigObjects, { gone, stale, now }: Signs): KeptConfig {
   const pools = read.pools.length > 0 ? read.pools : before.objects.pools
   const poolsGone = read.pools.length === 0 && pools.length > 0

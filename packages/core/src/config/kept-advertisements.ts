@@ -1,6 +1,6 @@
 /**
- * Narrows advertisements that are kept after their deletion. They protect the addresses that were in use then, and nothing else: an
- * advertisement for all pools must not announce a pool that comes later.
+ * Narrows advertisements that stay in force after their deletion, because their CRD may have been deleted by mistake (keep-config.ts). They
+ * protect the addresses that were in use then, and nothing else: an advertisement for all pools must not announce a pool that comes later.
  */
 import type { Ip } from '@clarion/inet'
 import type { PoolView } from '../facts.ts'
@@ -10,8 +10,9 @@ import type { ConfigObject } from './objects.ts'
 import { poolOfAll } from './pool-of-all.ts'
 
 export interface KeptAdvertisements<Spec> {
+  /** The deleted advertisements, before they were narrowed. */
   readonly asWritten: readonly ConfigObject<Spec>[]
-  /** The addresses that have been in use since the deletion. */
+  /** The addresses that have been in use ever since the deletion. An address that is released drops out, and no new one is added. */
   readonly protects: ReadonlySet<Ip>
 }
 
@@ -21,7 +22,10 @@ export interface AddressesInUse {
   readonly pool: string | undefined
 }
 
-/** Lists the addresses of all Services. Those that never came from a pool are left out, because they belong to another load balancer. */
+/**
+ * Lists the addresses of all Services. A Service that lies in no pool and lacks the pool annotation is left out, because it belongs to
+ * another load balancer.
+ */
 export function findAddressesInUse(services: Signs['services'], pools: readonly PoolView[]): readonly AddressesInUse[] {
   return [...services.values()].flatMap((service) => {
     const { ips, allocatedFromPool } = service
@@ -58,6 +62,7 @@ export function narrowAdvertisements<Spec extends Covering>(
     // An advertisement without any needed pool is dropped, because an empty list would mean all pools.
     return ipAddressPools.length === 0 ? [] : { ...object, spec: { ...object.spec, ipAddressPools, ipAddressPoolSelectors: [] } }
   })
+  // If nothing was narrowed, the same list is returned, so that a comparison by identity shows no change.
   const isWhole = asWritten.every((object, i) => object === inForce[i])
   return { kept: { asWritten, protects: new Set(dependent.flatMap(({ ips }) => ips)) }, inForce: isWhole ? asWritten : inForce }
 }

@@ -8,7 +8,10 @@ import { parseSelector, readSelectors } from './selector.ts'
 
 type L2AdvertisementObject = ConfigObject<L2AdvertisementSpec>
 
-/** Returns the advertisements in order of name. A named pool that does not exist is only a warning, because it may be created later. */
+/**
+ * Returns the advertisements in order of name, without those that only repeat others. `faults` are the errors. A named pool that does not
+ * exist is only a warning, because it may be created later.
+ */
 export function readL2Advertisements(
   objects: readonly L2AdvertisementObject[],
   pools: readonly PoolView[],

@@ -14,6 +14,10 @@ export function stateMessage({ fault, object, entry, message }: ConfigFault): st
   return message
 }
 
+/**
+ * What is wrong with a peer's password Secret: it is `missing`, has the wrong `type`, has no key `password`, or the speaker lacks the
+ * `right` to read it.
+ */
 type SecretLack = 'missing' | 'type' | 'password' | 'right'
 
 export function passwordMessage(peer: string, namespace: string, secret: string, lack: SecretLack): string {

@@ -25,6 +25,7 @@ export interface IPAddressPoolSpec {
   readonly addresses: readonly string[]
   readonly autoAssign: boolean
   readonly avoidBuggyIPs: boolean
+  /** Restricts the pool to certain namespaces or Services. */
   /** Pins the pool to namespaces or Services. */
   readonly serviceAllocation?: ServiceAllocationSpec | null | undefined
 }
@@ -74,7 +75,10 @@ export interface BGPPeerSpec {
   readonly nodeSelectors: readonly LabelSelector[]
   /** The password must never appear in a log or in a fault. */
   readonly password?: string | undefined
-  /** The stored copy of the configuration has this mark in place of the password. It is no field of the CRD. */
+  /**
+   * The copy of the configuration that the controller stores in a ConfigMap has this mark in place of the password. It is no field of the
+   * CRD.
+   */
   readonly passwordNotKept?: boolean | undefined
   readonly passwordSecret?: { readonly name?: string | undefined } | undefined
   readonly bfdProfile?: string | undefined
@@ -113,6 +117,6 @@ export interface ConfigObjects {
   readonly l2Advertisements: readonly ConfigObject<L2AdvertisementSpec>[]
   /** Undefined if the BGP objects were not read yet, or if this program does not read them. */
   readonly bgp: BgpObjects | undefined
-  /** The BGP kinds whose objects have vanished with their CRD, and stay in force. */
+  /** The BGP kinds whose objects have vanished with their CRD, and stay in force (keep-config.ts). `bgp` then has their last objects. */
   readonly keptBgpKinds?: readonly BgpKind[] | undefined
 }

@@ -1,4 +1,4 @@
-/** Finds addresses that are written more than once. */
+/** Finds addresses that occur in more than one entry of spec.addresses, in one pool or in several. */
 import { type Cidr, cidrLast } from '@clarion/inet'
 import { byText, type ConfigFault, faultAt, itemOf, type Place } from './fault.ts'
 
@@ -20,9 +20,9 @@ interface Network {
 }
 
 /**
- * Returns an error for each pair of entries that overlap. It is reported on the later entry, by the age of its pool, then its name, then
- * the position. If networks nest three deep, each is reported against the outermost. Two networks are either apart or nested, so one scan
- * of the sorted networks is enough: O(n log n).
+ * Returns errors for entries that overlap, at most one for each pair. It is reported on the later entry, by the age of its pool, then its
+ * name, then the position. If networks nest three deep, each is reported against the outermost. Two networks are either apart or nested, so
+ * one scan of the sorted networks is enough: O(n log n).
  */
 export function findOverlaps(entries: readonly AddressEntry[]): readonly ConfigFault[] {
   const faults = new Map<string, ConfigFault>()

@@ -75,6 +75,7 @@ const UNUSABLE = ['0.0.0.0/8', '127.0.0.0/8', '224.0.0.0/3', '::1/128', 'ff00::/
 function doubtsAbout({ place, index, written, cidrs }: AddressEntry): readonly ConfigFault[] {
   const at = itemOf(place, index)
   const [cidr] = cidrs
+  // `typed` is the address before the slash of a CIDR. It is undefined for a range.
   const typed = parseIp(written.slice(0, Math.max(0, written.indexOf('/'))).trim())
   const warnings: ConfigFault[] = []
   const hasHostBits = cidr !== undefined && typed !== undefined && ipToInt(typed) !== cidr.first
@@ -141,6 +142,10 @@ function readPoolAnnotations(
 const TAG_SLUG = /^[\w-]{1,100}$/
 const MAX_SPARES = 100
 
+/**
+ * Whether the pool asks for "spares": free addresses that are recorded in NetBox in advance, because other clusters share the range. Any
+ * value but zero counts, even an invalid one, so that a typo does not open a shared range.
+ */
 const asksForSpares = (annotations: Readonly<Record<string, string>>): boolean =>
   !/^\s*0+\s*$/.test(annotations[NETBOX_SPARE] ?? '0')
 
@@ -168,7 +173,10 @@ function readNetBoxRule(
   return { tag, spares: Number(spares) }
 }
 
-/** Parses a cooldown such as `24h` or `1h30m,strict`. Returns undefined for an invalid text. */
+/**
+ * Parses a cooldown, the time for which a released address is kept for its former Service, such as `24h` or `1h30m,strict`. Returns
+ * undefined for an invalid text.
+ */
 export function parseCooldown(text: string): CooldownRule | undefined {
   const [duration = '', word, ...more] = text.split(',').map((part) => part.trim())
   const ms = parseDuration(duration)
@@ -179,7 +187,10 @@ export function parseCooldown(text: string): CooldownRule | undefined {
 
 // The Services that a pool is for: IPAddressPool, spec.serviceAllocation (metallb-compatibility.md#choosing-an-address).
 
-/** A pool is "pinned" as soon as spec.serviceAllocation exists. An empty one admits every Service, but is tried before unpinned pools. */
+/**
+ * A pool is "pinned" as soon as spec.serviceAllocation exists. With an empty one, the pool admits every Service, but is still tried before
+ * unpinned pools.
+ */
 function readServiceAllocation(
   written: ServiceAllocationSpec | null | undefined,
   place: Place,

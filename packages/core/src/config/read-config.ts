@@ -8,8 +8,8 @@ import type { ConfigObjects } from './objects.ts'
 import { readPools } from './pools.ts'
 
 /**
- * What is needed to read a configuration besides its objects. The nodes show whether two node selectors overlap; without nodes, only
- * equal or empty selectors do.
+ * What is needed to read a configuration besides its objects. The nodes show whether two node selectors overlap. Without nodes, only equal
+ * or empty selectors count as overlapping.
  */
 export interface ConfigContext extends ClusterNetworks {
   /** The last valid configuration. Its BGP part stays in force where the new BGP objects have errors. */
@@ -18,6 +18,10 @@ export interface ConfigContext extends ClusterNetworks {
   readonly node?: string | undefined
 }
 
+/**
+ * A result has `config` if the pools and L2Advertisements are valid, and otherwise their errors in `faults`. `bgpFaults` can come with
+ * either.
+ */
 export type ConfigRead = {
   readonly bgpFaults: readonly ConfigFault[]
   readonly warnings: readonly ConfigFault[]

@@ -94,7 +94,10 @@ function holds({ operator, values }: SelectorRequirement, value: string | undefi
   }
 }
 
-/** Parses a list of selectors, and returns the valid ones in their order. A selector that is listed twice is an error. */
+/**
+ * Parses a list of selectors, and returns the valid ones in their order. A selector that is listed twice is an error. Check `faults`: if
+ * all selectors are invalid, the list is empty, which usually means "everything".
+ */
 export function readSelectors(
   written: readonly LabelSelector[],
   place: Place,

@@ -25,8 +25,8 @@ import type {
 import { readConfig } from './read-config.ts'
 
 /**
- * The objects in the cluster before the request. Each function below names the kinds that it needs to find errors, and further kinds only
- * add warnings (metallb-compatibility.md#admission).
+ * The objects in the cluster before the request. The comment of each function below names the kinds that it needs to find errors. Further
+ * kinds only add warnings (metallb-compatibility.md#admission).
  */
 export interface Existing extends ConfigObjects, ClusterNetworks {}
 
@@ -73,7 +73,7 @@ export function validateBGPPeer(incoming: ConfigObject<BGPPeerSpec>, existing: E
   return validateChange(existing, after, `BGPPeer/${incoming.name}`)
 }
 
-/** Only the profile's own fields can deny the request. */
+/** Validates a BFDProfile. Only the profile's own fields can deny the request. */
 export function validateBFDProfile(incoming: ConfigObject<BFDProfileSpec>, existing: Existing): Verdict {
   const after = withBgp(existing, { bfdProfiles: upsertByName(bgpOf(existing).bfdProfiles, incoming) })
   return validateChange(existing, after, `BFDProfile/${incoming.name}`)
@@ -111,8 +111,8 @@ const WARN_ONLY: ReadonlySet<ConfigFaultWord> = new Set(['CommunityUnknown', 'Pr
 const SUPPRESSED_WARNINGS: ReadonlySet<ConfigFaultWord> = new Set(['PoolNotAdvertised', 'PoolOnlyBGPAdvertised'])
 
 /**
- * Reports the problems of the `incoming` object, and those that it newly causes in other objects. Only errors in objects of its own kind
- * deny the request.
+ * Reports the problems of the `incoming` object, and those that it newly causes in other objects. `incoming` is its kind and name, such as
+ * `BGPPeer/tor`. Only errors in objects of its own kind deny the request.
  */
 function validateChange(before: Existing, after: Existing, incoming: string): Verdict {
   const kindPrefix = incoming.slice(0, incoming.indexOf('/') + 1)

@@ -3,10 +3,10 @@
  * and the request to send. The holder renews the Lease. A standby polls it, and takes it when it is free: released, or unchanged for its
  * whole duration since the standby saw it change. Each controller uses its own monotonic clock, and wall clocks are never compared.
  *
- * Three times ensure that only the leader writes:
+ * Three points in time keep two leaders from writing to Services and claims at once:
  *
- * - It begins no write from `writesUntil` on. That counts from before its renewal was sent, while the wait of a standby counts from
- *   after it saw that renewal.
+ * - The leader begins no write from `writesUntil` on, two thirds of the duration after it sent its last renewal. A standby waits for the
+ *   whole duration, and counts from the later moment at which it saw that renewal.
  * - It gives up all writes at `writesEndAt`, before the wait of a standby is over.
  * - It begins no write before `writesFrom`. If it had to create the Lease, an earlier leader may still be writing, so it waits for a
  *   whole duration.
@@ -15,11 +15,14 @@
  * Lease, and a standby "objects" by removing it. Without an objection the holder changes to a long Lease, and after one it tries again a
  * minute later. A wrong `alone` only delays a takeover, because every standby waits for the duration that the Lease states.
  *
- * - Writes under the long Lease may still be in flight, so a new standby's takeover is quick only after about seven seconds.
+ * - After an objection the holder shortens the Lease only gradually, because writes under the long one may still be in flight. So a
+ *   takeover is quick only about seven seconds after a standby has appeared.
  * - A controller before 0.6 does not object. It waits for the stated duration, and takes over within 14 s.
  * - A controller that stops releases the Lease, unless a write has failed within the last duration and may still take effect.
  * - After the Lease was deleted, a controller waits for its last known duration. One that never saw the Lease waits 3 s, and may then
  *   write beside a lone leader until that one renews. The AddressClaims keep them from assigning an address twice.
+ *
+ * MAY_WRITE, REQUEST, RENEW and RENEW_ALONE are fractions of the Lease's duration: 2/3, 0.3, 1/4 and 1/3.
  */
 import {
   type LeadTimes,
@@ -55,7 +58,9 @@ export interface Lead {
   readonly writesFrom: number
   readonly writesUntil: number
   readonly writesEndAt: number
-  /** The Lease duration that suits the API server's speed. It doubles after a slow answer, and halves after a quick one. */
+  /**
+   * The Lease duration that suits the API server's speed. It doubles after a slow answer, and halves after a quick one from `calmAt` on.
+   */
   readonly seconds: number
   /** Writes under an earlier Lease may be in flight until this time, so no duration that we write may end sooner. */
   readonly coveredUntil: number
@@ -68,7 +73,10 @@ export interface Lead {
   readonly stopped: boolean
 }
 
-/** `dice` is a random number from 0 up to 1, which adds jitter to the next request. */
+/**
+ * A `tick` sends the next request if one is due, and `join` begins to compete for the Lease. `dice` is a random number from 0 up to 1,
+ * which adds jitter to the next request.
+ */
 export type LeadEvent =
   | { readonly type: 'tick'; readonly now: number; readonly dice: number }
   | { readonly type: 'answer'; readonly now: number; readonly dice: number; readonly answer: LeaseAnswer }
@@ -94,7 +102,9 @@ export function startLead(me: string, times: LeadTimes, now: number, joins = tru
   }
 }
 
+/** How long the duration stays stretched after a slow answer. */
 const CALM_AFTER_MS = 60_000
+/** If the flag `alone` has stood this long, no standby runs: one would have polled several times, and objected. */
 const OBJECTION_WITHIN_MS = 5_000
 const SAY_ALONE_AGAIN_MS = 60_000
 const LONG_AGO = Number.NEGATIVE_INFINITY
@@ -206,6 +216,8 @@ function schedulePoll(lead: Lead, now: number, dice: number): Lead {
   const { joins, lease, seenAt, times } = lead
   if (!joins) return { ...lead, due: now + times.shortest * 1_000 * RENEW }
   if (typeof lease !== 'object' || lease.holder === '') return { ...lead, due: now }
+  // The poll comes after 0.7 to 1.1 renewal intervals. The try to take the Lease comes up to a tenth of the shortest duration late, so that
+  // standbys rarely collide.
   const pollAt = now + times.shortest * 1_000 * RENEW * (0.7 + dice * 0.4)
   const freeAt = seenAt + (lease.seconds + times.shortest * dice * 0.1) * 1_000
   return { ...lead, due: Math.min(pollAt, freeAt) }
@@ -230,10 +242,12 @@ function afterOwnWrite(
     writesUntil: sent + durationMs * MAY_WRITE,
     writesEndAt: sent + durationMs * (MAY_WRITE + REQUEST),
     coveredUntil: Math.max(lead.coveredUntil, sent + durationMs),
+    // The next renewal comes after its interval, give or take a tenth.
     due: Math.max(now, sent + renewAfter * (0.9 + dice * 0.2)),
   }
 
   const latency = now - sent
+  // An answer is slow if it takes longer than a renewal interval, and quick if it takes less than a quarter of that.
   const slowLatency = lead.seconds * 1_000 * RENEW
   if (latency > slowLatency) return stretched(held, now)
   const mayShorten = latency < slowLatency / 4 && now >= lead.calmAt
@@ -249,6 +263,7 @@ function shortened(lead: Lead): Lead {
   return { ...lead, seconds: Math.max(lead.times.shortest, Math.ceil(lead.seconds / 2)) }
 }
 
+/** Returns the pause after a failed request: 0.2 to 0.4 of the shortest renewal interval, in milliseconds. */
 function retryAfter({ times }: Lead, dice: number): number {
   return times.shortest * 1_000 * RENEW * (0.2 + dice * 0.2)
 }

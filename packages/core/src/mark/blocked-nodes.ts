@@ -1,4 +1,9 @@
-/** Finds the living nodes that a firewall hides from the controller, so that the operator learns it before a node dies. */
+/**
+ * Finds the living nodes that a firewall hides from the controller, so that the operator learns it before a node dies.
+ *
+ * With early marking (lost-nodes.ts), the controller marks the pods of a dead node as not ready before Kubernetes does. It confirms the
+ * death by "probes", which are TCP connections to the node's gossip port, so it must be able to reach that port.
+ */
 import type { MarkingFacts } from './facts.ts'
 import { type ProbeAnswer, UNREACHABLE_AFTER_PROBES } from './lost-nodes.ts'
 

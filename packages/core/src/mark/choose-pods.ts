@@ -1,4 +1,7 @@
-/** Chooses which pods of a dead node the controller marks as not ready (see lost-nodes.ts). */
+/**
+ * Chooses which pods of a dead node the controller marks as not ready, so that they leave their Services before Kubernetes notices the
+ * failure (lost-nodes.ts).
+ */
 import type { BackendSlice, MarkingFacts, PodRef } from './facts.ts'
 
 export interface MarkingScope {
@@ -15,8 +18,8 @@ export interface PodChoice {
 
 /**
  * Returns the node's ready pods behind our Services with externalTrafficPolicy Cluster. A pod is spared if some port of any Service would
- * lose its last endpoint. Endpoints on the `reported` nodes, which include this node, do not count as remaining, because another
- * controller may be marking them at this moment.
+ * lose its last endpoint. `reported` has the nodes that speakers report as lost, including this one. Their endpoints do not count as
+ * remaining, because another controller may be marking them at this moment.
  */
 export function choosePods(
   node: string,
@@ -40,7 +43,7 @@ export function choosePods(
   })
 }
 
-/** Returns the pods of the node by their uids. A pod counts as ready if any of the slices says so. */
+/** Returns the pods of the node by their uids. For `ready`, it is enough that one of the slices shows the pod as ready. */
 export function findPods(slices: Iterable<BackendSlice>, node: string, which: 'ready' | 'all'): ReadonlyMap<string, PodRef> {
   const pods = new Map<string, PodRef>()
   for (const { backends } of slices) {

@@ -1,9 +1,10 @@
 import type { NodeView, ServiceKey, ServiceView, SpeakerPodView } from '../facts.ts'
 
-/** Everything that the controller reads before it marks a pod. */
+/** Everything that the controller reads before it marks a pod of a dead node as not ready (lost-nodes.ts). */
 export interface MarkingFacts {
-  /** The nodes that each speaker reports as lost, by the speaker's node. */
+  /** For the node of each speaker, the nodes whose heartbeats that speaker reports as lost. */
   readonly reports: ReadonlyMap<string, readonly string[]>
+  /** The pods of the speakers. `state` is `starting`, `ready` or `terminating`. */
   readonly speakers: ReadonlyMap<string, Pick<SpeakerPodView, 'node' | 'ip' | 'gossipPort'> & { readonly state?: string }>
   readonly nodes: ReadonlyMap<string, Pick<NodeView, 'notReady'>>
   readonly services: ReadonlyMap<ServiceKey, Pick<ServiceView, 'isLoadBalancer' | 'loadBalancerClass' | 'onlyLocalEndpoints'>>
@@ -13,6 +14,7 @@ export interface MarkingFacts {
   readonly isStale: boolean
 }
 
+/** An EndpointSlice with its pods. */
 export interface BackendSlice {
   readonly service: ServiceKey
   /** The address family and name of each port, such as `IPv4/http`. An endpoint can stand in for another only on the same port. */

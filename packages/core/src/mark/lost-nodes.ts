@@ -6,8 +6,9 @@
  *     1.2 s    decide           n1 and n2 have accepted every try, and n3 has answered none: it is dead
  *              choose-pods.ts   its pods get Ready=False, unless a Service would lose its last endpoint
  *
- * Silence proves nothing about a node that a firewall hides from the controller, so the controller also probes all nodes routinely.
- * Nothing here makes a pod ready again. If the node lives, its kubelet does that within ten seconds.
+ * A try, or "probe", is a TCP connection to a node's gossip port. An unanswered one proves nothing about a node that a firewall hides from
+ * the controller, so the controller also probes all nodes routinely. To "mark" a pod is to write Ready=False. Nothing here makes a pod
+ * ready again. If the node lives, its kubelet does that within ten seconds.
  */
 import { choosePods, findPods, type MarkingScope, type PodChoice } from './choose-pods.ts'
 import type { MarkingFacts } from './facts.ts'
@@ -23,17 +24,20 @@ const SPARE_AFTER_UNDO_MS = 600_000
 /** Every verdict but `Dead` spares all pods of the node. */
 export const LOST_NODE_VERDICTS = [
   'Dead',
-  'TooFewReports',
-  'NodeAnswers',
-  'ReportersUnreachable',
-  'UnreachableBefore',
-  'TooManyLost',
-  'MarkUndone',
-  'FactsStale',
+  'TooFewReports', // fewer than REPORTS_NEEDED speakers report the node
+  'NodeAnswers', // the node has accepted or refused a probe
+  'ReportersUnreachable', // too few reporters accepted all probes, so the controller itself may be cut off
+  'UnreachableBefore', // the node did not answer the routine probes either
+  'TooManyLost', // over a third of the speakers are reported, which looks like a fault of the network
+  'MarkUndone', // the node's kubelet has recently made a pod ready again
+  'FactsStale', // a watch is broken
 ] as const
 export type LostNodeVerdict = (typeof LOST_NODE_VERDICTS)[number]
 
-/** The result of a TCP connection to a node's gossip port. `refused` means that the node's kernel is alive, but no speaker listens. */
+/**
+ * The result of a TCP connection to a node's gossip port. `refused` means that the node's kernel is alive, but no speaker listens. `silent`
+ * means that no answer came.
+ */
 export type ProbeAnswer = 'accepted' | 'refused' | 'silent'
 /** One round of probes: the answers of the lost node and of its reporters, which were all probed at the same moment. */
 export type ProbeTry = ReadonlyMap<string, ProbeAnswer>
@@ -46,6 +50,7 @@ export interface LostNode {
   readonly node: string
   /** Enough speakers report the node. */
   readonly isConfirmed: boolean
+  /** The nodes whose speakers report it. */
   reporters: readonly string[]
   /** The uids of the pods that were not ready at some time since the verdict `Dead`. It is undefined before that verdict. */
   unready: Set<string> | undefined
@@ -63,6 +68,7 @@ export interface LostNodeDecision {
 export class LostNodes {
   readonly #scope: MarkingScope
   readonly #lostNodes = new Map<string, LostNode>()
+  /** For each node whose marks were undone, until when its pods are not marked. */
   readonly #sparedUntil = new Map<string, number>()
   /**
    * For each node, the number of routine probes that it has not answered since its last answer. A node that has never answered has no
@@ -102,6 +108,7 @@ export class LostNodes {
   noteProbe(node: string, answer: ProbeAnswer): void {
     const before = this.#unanswered.get(node)
     if (answer !== 'silent') this.#unanswered.set(node, 0)
+    // Once the reports confirm the loss, silence is expected, and must not count as a sign of a firewall.
     else if (before !== undefined && !this.#lostNodes.get(node)?.isConfirmed) this.#unanswered.set(node, before + 1)
   }
 
@@ -122,7 +129,7 @@ export class LostNodes {
 
   /**
    * Decides whether the node is dead, and which pods to mark. Call `follow` with the same facts first, and check that the record still
-   * `stands`.
+   * `stands`. `tries` are the rounds of probes since the reports. The result leaves out the pods that are marked already.
    */
   decide(lostNode: LostNode, facts: MarkingFacts, tries: readonly ProbeTry[], now: number): LostNodeDecision {
     const verdict = this.findVeto(lostNode, facts) ?? evaluateTries(lostNode, tries)

@@ -10,8 +10,8 @@
 export const MAX_BITS = 50
 
 /**
- * Returns, as a mask, the integers that are always in the set, for the group of 32 with the number `leaf`. It must not be all ones within
- * the size.
+ * Returns a mask of the integers that are always in the set and cannot be deleted. Bit i stands for the integer `32 * leaf + i`. A mask
+ * must not be all ones, because the search takes a slot without a child to have a gap.
  */
 export type InitialMask = (leaf: number) => number
 
@@ -61,7 +61,10 @@ export class BitTrie {
     return value < this.#size ? value : undefined
   }
 
-  /** Adds or deletes `value` in the subtree of `node`. `offset` is the value, counted from the start of that node. */
+  /**
+   * Adds `value` to the subtree of `node` if `present` is true, and else deletes it. `offset` is the value, counted from the start of that
+   * node.
+   */
   #change(node: Node, value: number, offset: number, present: boolean): void {
     const slot = Math.floor(offset / node.unit)
     const below = offset - slot * node.unit
@@ -149,6 +152,7 @@ function childIndex(node: Node, slot: number): number {
 /** Returns the position of the lowest zero bit, or 32 if there is none. */
 function lowestZero(mask: number): number {
   const zeros = ~mask
+  // `zeros & -zeros` keeps only the lowest set bit.
   return zeros === 0 ? 32 : 31 - Math.clz32(zeros & -zeros)
 }
 
@@ -156,6 +160,7 @@ function onesBetween(from: number, to: number): number {
   return (FULL << from) & (FULL >>> (31 - to))
 }
 
+/** Counts the set bits, by summing them in groups of 2, 4 and 8 bits. */
 function countOnes(mask: number): number {
   let bits = mask - ((mask >>> 1) & 0x55555555)
   bits = (bits & 0x33333333) + ((bits >>> 2) & 0x33333333)

@@ -10,8 +10,8 @@ import { type Span, spanOfCidr, spansMeet } from '../span.ts'
 import { BitTrie, type InitialMask, MAX_BITS } from './bit-trie.ts'
 
 /**
- * One CIDR of a pool. An address in it is given by its offset from the first address. Offsets from 2^50 on are not tracked, and such
- * addresses are only counted.
+ * One CIDR of a pool. An address in it is given by its offset from the first address. Offsets from 2^50 (REACH) on are not tracked, and
+ * such addresses are only counted.
  */
 export interface Block {
   readonly cidr: Cidr
@@ -19,7 +19,9 @@ export interface Block {
   readonly place: number
   /** The reserved ranges, which a search never returns. */
   readonly reserved: readonly OffsetRange[]
-  /** The ranges that the cluster itself uses. A search returns them only from the blocks of `onlyUsedByCluster`. */
+  /**
+   * The ranges that the cluster itself uses, for nodes, pods or cluster IPs. A search skips them. `onlyUsedByCluster` inverts this list.
+   */
   readonly usedByCluster: readonly OffsetRange[]
 }
 
@@ -31,10 +33,12 @@ export interface Spot {
 
 export class FreeAddresses {
   readonly #blocks: readonly Block[]
+  /** The taken offsets of each block. A block's `place` is its index here and in `#blocks`. */
   readonly #tries: readonly BitTrie[]
   /** The indexes (`place`) of the blocks that have no free address. */
   readonly #full: BitTrie
 
+  /** `initialMask` gives the addresses of a CIDR that are never assigned, for avoidBuggyIPs. */
   constructor(blocks: readonly Block[], initialMask?: (cidr: Cidr) => InitialMask) {
     this.#blocks = blocks
     this.#full = new BitTrie(blocks.length)
@@ -71,19 +75,21 @@ export class FreeAddresses {
   }
 }
 
+/** Returns how many addresses of a CIDR are tracked. */
 function reachOf(cidr: Cidr): number {
   return BITS[cidr.family] - cidr.length > MAX_BITS ? REACH : Number(cidrSize(cidr))
 }
 
-/** Only this many addresses of a larger block are tracked. So many are never in use, so the lowest free one is always among them. */
+/** Only the first 2^50 addresses of a larger block are tracked. No cluster uses that many, so the lowest free one is among them. */
 const REACH = 2 ** MAX_BITS
 
-/** A range of offsets in a block, including both ends. Despite the name, its addresses need not be free. */
+/** A range of offsets in a block, including both ends. The functions below call it a "run". */
 export interface OffsetRange {
   readonly first: number
   readonly last: number
 }
 
+/** `splitCidr` gives a range of this size blocks of its own. */
 const WIDE = BigInt(REACH / 2)
 const NONE: readonly OffsetRange[] = []
 

@@ -2,8 +2,8 @@
  * The order of a pool with the annotation clarion.dev/order: least-recently-used. Addresses that were never assigned come first, lowest
  * first, and then the released ones, in the order of their release.
  *
- * The order lives in memory only, and for at most MAX_REMEMBERED released addresses. Beyond that, the oldest counts as never assigned. In
- * a pool with a cooldown the order survives a restart, because an address arrives here only when its cooldown ends.
+ * The order lives in memory only, and for at most MAX_REMEMBERED released addresses. Beyond that, the oldest counts as never assigned. A
+ * restart forgets the order, except of the addresses that are still in cooldown: those arrive here only when their cooldown ends.
  */
 import { type Block, type FreeAddresses, isInRuns, type Spot } from './free-addresses.ts'
 
@@ -19,8 +19,8 @@ export class LeastRecentlyUsed {
   readonly #neverAssigned: FreeAddresses
   readonly #max: number
   /**
-   * The released addresses. Their order is a linked list, because finding the first entry of a Map skips all entries that were deleted
-   * before it.
+   * The released addresses, by `nameOf`. Their order is a linked list from `#first`, the oldest. The Map's own order would be slow, because
+   * finding its first entry skips all entries that were deleted before it.
    */
   readonly #released = new Map<string, Link>()
   #first: Link | undefined
@@ -36,6 +36,7 @@ export class LeastRecentlyUsed {
     for (let link = this.#first; link !== undefined; link = link.after) yield link
   }
 
+  /** Returns the address to assign next, without taking it. */
   next(): Spot | undefined {
     return this.#neverAssigned.lowest() ?? this.#first
   }
@@ -46,8 +47,10 @@ export class LeastRecentlyUsed {
     if (link !== undefined) this.#forget(link)
   }
 
+  /** Appends a released address to the order, unless it is reserved or used by the cluster. It must not be in the order already. */
   giveBack(block: Block, offset: number): void {
     if (isInRuns(block.reserved, offset) || isInRuns(block.usedByCluster, offset)) return
+    // Usually a repetition, but not when a new Pool copies the order of its predecessor.
     this.#neverAssigned.take(block, offset)
     const link: Link = { block, offset, before: this.#last, after: undefined }
     if (this.#last === undefined) this.#first = link

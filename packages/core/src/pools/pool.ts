@@ -1,4 +1,8 @@
-/** Tracks which addresses of one pool are in use, and which is assigned next. */
+/**
+ * Tracks which addresses of one pool are in use, and which is assigned next. The AddressIndex calls `take` and `release`. A "block" is one
+ * CIDR of the pool. An address in cooldown was released but is still kept for its former Service, so it counts as taken. "The cluster
+ * itself uses" the addresses of nodes, pods, cluster IPs and spec.externalIPs.
+ */
 import { type Cidr, type Family, familyOf, type Ip, ipFromInt } from '@clarion/inet'
 import type { WritePoolStatus } from '../effects.ts'
 import type { PoolView } from '../facts.ts'
@@ -51,6 +55,7 @@ export class Pool {
       const common = spansMeet(span, spanOfCidr(cidr))
       for (let at = common?.first ?? 0n; common !== undefined && at <= common.last; at++) {
         const ip = ipFromInt(at, family)
+        // An IPv4-mapped address in an IPv6 block would come out as IPv4.
         if (familyOf(ip) === family) yield ip
       }
     }
@@ -100,7 +105,7 @@ export class Pool {
     return this.#byFamily[family].reservedUnused
   }
 
-  /** Marks an address as taken. It must have been free. */
+  /** Marks an address as taken. It must have been free. The caller updates `leastRecentlyUsed` itself, here and in `release`. */
   take(block: Block, offset: number): void {
     this.#byFamily[block.cidr.family].take(block, offset)
   }
@@ -113,10 +118,12 @@ export class Pool {
 
 class FamilyState {
   readonly blocks: readonly Block[]
+  /** The free addresses that are neither reserved nor used by the cluster. */
   readonly free: FreeAddresses
   /** The unassigned addresses among those that the cluster itself uses. It is undefined if the cluster uses none of the pool. */
   readonly ofCluster: FreeAddresses | undefined
   readonly leastRecentlyUsed: LeastRecentlyUsed | undefined
+  /** The number of taken addresses, including the reserved ones and those in cooldown. */
   taken = 0
   inCooldown = 0
   reservedUnused = 0n
@@ -161,6 +168,7 @@ function ipAt(spot: Spot | undefined): Ip | undefined {
 function endingIn0Or255(cidr: Cidr): InitialMask {
   const first = Number(cidr.first & 0xffn)
   return (leaf) => {
+    // `low` is the last byte of the group's first address. Eight groups make 256 addresses, so the pattern then repeats.
     const low = (first + 32 * (leaf & 7)) & 255
     const ends255 = 255 - low
     return (low === 0 ? 1 : 0) | (ends255 < 32 ? 1 << ends255 : 0)
@@ -175,6 +183,7 @@ export function countAddresses(span: Span, { avoidBuggyIps }: Pick<PoolView, 'av
 
 /** Counts the IPv4 addresses of a span that end in this byte. */
 function ending(byte: bigint, { first, last }: Span): bigint {
+  // `(n - byte) >> 8` grows by one at each address n that ends in `byte`.
   return ((last - byte) >> 8n) - ((first - 1n - byte) >> 8n)
 }
 
@@ -202,7 +211,7 @@ export function poolCounters(pool: Pool): PoolCounters {
   }
 }
 
-/** Counts the addresses that any Service could get. Reserved addresses and those in a strict cooldown are left out. */
+/** Counts the addresses that are not in use, for the pool's status. Reserved addresses and those in a strict cooldown are left out. */
 function available(pool: Pool, family: Family): bigint {
   const taken = pool.inUse(family) + (pool.view.cooldown?.strict === true ? pool.inCooldown(family) : 0)
   const left = capCount(sizeOf(pool, family) - pool.reservedUnused(family)) - BigInt(taken)

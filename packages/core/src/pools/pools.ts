@@ -1,4 +1,9 @@
-/** All pools, for lookups by name, and by address in O(log n) for n CIDRs. Validation has ensured that pools do not overlap. */
+/**
+ * All pools, for lookups by name, and by address in O(log n) for n CIDRs. Validation has ensured that pools do not overlap.
+ *
+ * Each change of the configuration or the reservations builds a new Pools object. `reserved` has the reservations, whose addresses a Pool
+ * never offers as free. A "block" is one CIDR of a pool.
+ */
 import { type Cidr, cidrLast, type Family, familyOf, type Ip, ipFromInt, ipToInt, ipv4Int } from '@clarion/inet'
 import type { PoolView } from '../facts.ts'
 import { noReservations, type Reserved } from '../reserve/reservations.ts'
@@ -30,8 +35,9 @@ export class Pools {
   readonly #ipv6: BlockSearch<bigint>
 
   /**
-   * A Pool of `before` is reused, with its addresses in use, if neither its addresses nor the reservations have changed. Any other Pool
-   * starts empty, and inherits only the least-recently-used order of its predecessor.
+   * A Pool of `before` is reused, with its addresses in use, if neither its addresses nor the reservations have changed. Its `view` is then
+   * replaced, which `before` sees too. Any other Pool starts empty, so the caller must take its addresses again. It inherits only the
+   * least-recently-used order of its predecessor.
    */
   constructor(views: readonly PoolView[], reserved: Reserved = noReservations(), before?: Pools) {
     const sorted = views.toSorted((a, b) => (a.name < b.name ? -1 : 1))
@@ -53,7 +59,7 @@ export class Pools {
     for (const pool of pools) this.#copyReleaseOrder(pool, before?.get(pool.name))
   }
 
-  /** Whether any pool has addresses that the cluster itself uses. */
+  /** Whether any pool has addresses that nodes, pods, cluster IPs or spec.externalIPs use. */
   get usesClusterAddresses(): boolean {
     return [...this.all()].some(({ view }) => view.usedByCluster !== undefined)
   }

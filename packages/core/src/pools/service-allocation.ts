@@ -33,6 +33,7 @@ export function whyNotForNamespace({ allocation }: PoolView, name: string, label
   return anyMatches(namespaceSelectors, labels ?? new Map()) ? undefined : 'NotForNamespace'
 }
 
+/** Whether the pool's serviceSelectors admit a Service with these labels. The namespace is not checked. */
 export function isForService({ allocation }: PoolView, labels: Labels): boolean {
   return allocation === undefined || allocation.serviceSelectors.length === 0 || anyMatches(allocation.serviceSelectors, labels)
 }
@@ -46,6 +47,7 @@ export function admitsSame(a: PoolAllocation | undefined, b: PoolAllocation | un
   return whomText(a) === whomText(b)
 }
 
+/** Returns a text that is equal for allocations with the same namespaces and selectors, in any order. */
 function whomText(allocation: PoolAllocation | undefined): string {
   const { namespaces = [], namespaceSelectors = [], serviceSelectors = [] } = allocation ?? {}
   const texts = [[...namespaces], namespaceSelectors.map(({ text }) => text), serviceSelectors.map(({ text }) => text)]

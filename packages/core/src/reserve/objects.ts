@@ -1,4 +1,8 @@
-/** The clarion.dev objects as operators write them. The fields mean the same as in the CRDs. */
+/**
+ * AddressReservations and AddressQuotas as they are stored. The fields of the specs mean the same as in the CRDs. reservations.ts and
+ * quotas.ts parse them. An "exclusion" is a reservation with the mode Exclude. `clarion netbox` writes one for each pool that it syncs with
+ * NetBox, an external inventory of IP addresses.
+ */
 import type { Family } from '@clarion/inet'
 import type { ConfigObject, LabelSelector } from '../config/objects.ts'
 
@@ -27,14 +31,15 @@ export interface ReservationView extends OperatorObject<AddressReservationSpec> 
 export interface NetBoxReport {
   /** The pool as namespace/name, because two installations can have pools of one name. */
   readonly pool: string
-  /** The time of the last successful sync, in milliseconds since the epoch. */
+  /** The time of a recent successful sync, in milliseconds since the epoch. Later ones are recorded only every five minutes. */
   readonly lastPass?: number | undefined
   /** Why the syncs have failed since `lastPass`, if they have. */
   readonly failure?: string | undefined
+  /** The number of all conflicts, of which `conflicts` may have only some. */
   readonly conflictCount: number
   /** The messages of the first conflicts that the last successful sync has found. */
   readonly conflicts: readonly string[]
-  /** For each entry of spec.addresses, why NetBox keeps it from being assigned. */
+  /** For each entry of the exclusion's spec.addresses, why NetBox keeps it from being assigned. */
   readonly closed: Readonly<Record<string, string>>
   /**
    * The addresses and ranges that are not excluded, but whose NetBox records have data that a person has entered. They are not assigned
@@ -50,13 +55,14 @@ export interface NetBoxReport {
    * them.
    */
   readonly seen?: readonly string[] | undefined
-  /** The families in which the next sync can record more spare addresses. */
+  /** The families in which the next sync can record more "spares": free addresses that NetBox sets aside for this cluster. */
   readonly refills?: readonly Family[] | undefined
   /** For the ID of each other cluster that has records with the pool's tag, how many of those addresses this cluster uses. */
   readonly otherClusters?: Readonly<Record<string, number>> | undefined
 }
 
 export interface KeptEntry {
+  /** Why the address is not assigned automatically, as a text for people. */
   readonly why: string
   /** The Services that have or had the address. Other Services get it only if they request it, or share it while it is in use. */
   readonly for: readonly string[]
@@ -66,7 +72,9 @@ export interface AddressReservationSpec {
   readonly mode: ReservationMode
   readonly addresses?: readonly string[] | undefined
   readonly fromPool?: FromPool | undefined
+  /** The Services that may request the addresses. */
   readonly allow?: readonly AllowSpec[] | undefined
+  /** This field and the next name Services, and whole namespaces, that get the addresses without a request. */
   readonly autoBind?: readonly ServiceName[] | undefined
   readonly autoBindNamespaces?: readonly string[] | undefined
   /** When the reservation expires, in milliseconds since the epoch. */
@@ -76,6 +84,7 @@ export interface AddressReservationSpec {
 /** `Static` reserves addresses for certain Services, and `Exclude` keeps them from all. */
 export type ReservationMode = 'Static' | 'Exclude'
 
+/** Asks the controller to choose this many addresses of each family from a pool. */
 export interface FromPool {
   readonly pool: string
   readonly ipv4?: number | undefined
@@ -104,4 +113,5 @@ export interface AddressQuotaSpec {
   readonly ipv6?: number | undefined
 }
 
+/** Whether the limit applies to each of the quota's namespaces, or to their sum. */
 export type QuotaScope = 'EachNamespace' | 'Together'

@@ -1,6 +1,9 @@
 /**
  * Parses AddressQuotas, counts their use, and writes their status. The CRD rejects most of the errors that are checked here, but a folder
  * of manifests has no CRD.
+ *
+ * A quota limits how many addresses the Services of some namespaces may have. It only keeps a Service from gaining one, and takes none
+ * away. The AddressIndex feeds `QuotaCounts`, and asks it before each assignment.
  */
 import { type Family, familyOf, type Ip } from '@clarion/inet'
 import { byText, type ConfigFault, faultAt, namesTwice, type Place } from '../config/fault.ts'
@@ -100,6 +103,7 @@ export interface QuotaFacts {
 /** An address that counts in a quota, although a restore only keeps it for a missing Service. */
 export interface AwaitedAddress {
   readonly ip: Ip
+  /** The missing Service. */
   readonly for: ServiceKey
   /** When the address is released, in milliseconds since the epoch. Undefined means now. */
   readonly until: number | undefined
@@ -114,6 +118,7 @@ export type QuotaRefusal =
       /** The number of addresses that count against the quota. It is rounded beyond 2^53. */
       readonly used: number
       readonly limit: number
+      /** An address that a restore keeps for a missing Service, and whose release would make room. */
       readonly awaited?: AwaitedAddress
     }
   | { readonly why: 'NamespaceUnknown'; readonly pool: string }
@@ -143,6 +148,7 @@ export class QuotaCounts {
     if (this.#facts.quotas.length === 0) return
     const bound = this.#facts.boundAt(ip)
     const family = familyOf(ip)
+    // First count the address where it is new, then stop counting it where it is gone. Where it is bound, it counts all the time.
     this.#add(pool, family, after, union(before, bound), 1n)
     this.#add(pool, family, before, union(after, bound), -1n)
   }
@@ -179,6 +185,7 @@ export class QuotaCounts {
     return this.#used.get(quota) ?? new Map()
   }
 
+  /** `counted` has the namespaces for which the address counts already. */
   #whyExceeded(
     pool: string,
     family: Family,

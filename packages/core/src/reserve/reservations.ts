@@ -1,7 +1,9 @@
 /**
- * Parses AddressReservations, and finds the one that an address belongs to.
+ * Parses AddressReservations, and finds the one that an address belongs to. A Static reservation sets addresses aside for certain Services,
+ * and an exclusion (mode Exclude) keeps them from all. `clarion netbox` writes an exclusion for each pool that it syncs with NetBox.
  *
- * - A reserved address is never assigned automatically. A Service must request it, or be bound to it by `autoBind`.
+ * - The ordinary search skips reserved addresses. A Service must request the address or its reservation, or be bound to it by `autoBind` or
+ *   `autoBindNamespaces`. A restore from a backup can override this (addresses/precedence.ts).
  * - An exclusion wins against a Static reservation, whatever their age. Another machine has the address, so no team can use it.
  * - Otherwise the older reservation wins each address, by creation time and uid. So a later object does not change who may use it.
  * - The pool's `serviceAllocation` applies to reserved addresses too. Otherwise a reservation could give away a restricted pool.
@@ -9,11 +11,10 @@
  * - Events name a reservation only to Services that request it or may use it, so that tenants do not learn about each other.
  * - `mode` has no default, because a forgotten field would block Services.
  *
- * No Service gets an address that is not yet written to the status of its reservation. A Service that requests a reservation by name
- * follows it to other addresses. Two controllers at one moment can choose one address for two reservations; the older reservation
- * keeps it.
+ * With `fromPool`, no Service gets a chosen address before the reservation's status shows it. A Service that requests a reservation by name
+ * follows it to other addresses. Two controllers at one moment can choose one address for two reservations; the older reservation keeps it.
  *
- * Out of scope: moving a Service that has an address, the order of waiting Services, reserved ports.
+ * Out of scope: moving a Service that has an address and requests no reservation, the order of waiting Services, reserved ports.
  *
  * A Pool marks its reserved ranges as taken, so a change of reservations rebuilds all Pools (pools/pools.ts).
  */
@@ -37,8 +38,9 @@ export interface Reservation {
    * any.
    */
   readonly kept: readonly (Span & KeptEntry)[]
-  /** This field and the next are the lists of the same names in `NetBoxReport`, parsed and sorted. */
+  /** The excluded addresses that NetBox records for another machine, sorted. Only NetBox's exclusion has these, and the next. */
   readonly foreign: readonly Span[]
+  /** The addresses that are excluded because of prefixes and ranges in NetBox, sorted. */
   readonly blocked: readonly Span[]
   readonly fromPool: FromPool | undefined
   /** The addresses chosen for `fromPool`, including those in `proposed`. */
@@ -55,6 +57,7 @@ export interface Reservation {
 }
 
 export interface ReservedEntry {
+  /** The entry as the operator typed it. */
   readonly written: string
   readonly span: Span
 }
@@ -205,18 +208,23 @@ const MAX_CLASHES = 16
 /** All reservations, indexed by address. A lookup costs O(log n) for n entries. */
 export class Reserved {
   readonly #byName: ReadonlyMap<string, Reservation>
+  /** Each reserved span with the reservation that wins it, sorted and without overlaps. */
   readonly #stretches: Readonly<Record<Family, Stretch[]>> = { ipv4: [], ipv6: [] }
   readonly #own = new Map<Reservation, Span[]>()
   readonly #clashes = new Map<Reservation, Clash[]>()
   readonly #boundTo = new Map<string, Reservation[]>()
+  /** The spans of all `Reservation.kept`. */
   readonly #kept: readonly Stretch[]
   readonly #keptFor = new Map<ServiceKey, readonly Ip[]>()
+  /** `#stretches` and `#kept` together: all that a pool must not offer as free. */
   readonly #setApart: readonly Stretch[]
 
   /** `reservations` must be sorted by age, the oldest first. */
   constructor(reservations: readonly Reservation[]) {
+    // The list is reversed so that of two reservations with one name, the older stays in the Map.
     this.#byName = new Map(reservations.toReversed().map((reservation) => [reservation.name, reservation]))
     const { Exclude: exclusions = [], Static: others = [] } = Object.groupBy(reservations, ({ mode }) => mode)
+    // Whoever is added first wins an address, so exclusions go first, and within each mode the oldest.
     for (const reservation of [...exclusions, ...others]) {
       for (const { span } of reservation.entries) this.#add(reservation, span)
       for (const key of [...reservation.autoBind, ...reservation.autoBindNamespaces])
@@ -292,6 +300,7 @@ export class Reserved {
   #add(reservation: Reservation, span: Span): void {
     const stretches = this.#stretches[span.family]
     const start = firstNotBefore(stretches, span.first)
+    // `parts` will replace the existing stretches that the span touches. `gained` has only the new ones among them.
     const parts: Stretch[] = []
     const gained: Stretch[] = []
     const gain = (first: bigint, last: bigint) => {

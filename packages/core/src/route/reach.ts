@@ -1,6 +1,9 @@
 /**
  * Finds the "reach" of a Service: which BGP peers get its routes now. It combines the rules of route-service.ts with the sessions that
  * the speakers report.
+ *
+ * The controller and the commands use it, for the condition clarion.dev/Announced and for explanations. `bgpWords` (words.ts) has the texts
+ * for each `why`. A peer is "dormant" if it existed before Clarion had BGP, so that speakers do not dial it yet.
  */
 import { type Family, familyOf, type Ip } from '@clarion/inet'
 import type { AnnounceFacts } from '../announce/facts.ts'
@@ -44,7 +47,10 @@ export function believedSessions(sessions: Sessions, pods: ReadonlyMap<string, S
   return new Map(Array.from(sessions, ([node, reports]) => [node, stopped.has(node) ? reports.map(ended) : reports]))
 }
 
-/** Why a node does not send a Service's routes to one of its peers; undefined if it sends them. */
+/**
+ * Returns why a node does not send a Service's routes to one of its peers, or undefined if it sends them. `offers` are the routes that the
+ * node wants to send.
+ */
 export function whyNotSent({ offers }: Routed, peer: string, node: NodeView, sessions: Sessions): string | undefined {
   const report = sessions.get(node.name)?.find((session) => session.peer === peer)
   if (report === undefined) return 'NoSessionReported'
@@ -72,6 +78,7 @@ export function createReach(facts: AnnounceFacts, sessions: Sessions): (key: Ser
 
   function reachOf(advertised: Advertised): Reach {
     const { service, advertisements } = advertised
+    // First compute the reach as if the policy were Cluster. That depends on no endpoints, so it can be cached.
     const cacheKey = [service.ips.map(familyOf), advertisements.map(({ name }) => name)].join(' ')
     const ofAllNodes = known.get(cacheKey) ?? reachFrom(facts.nodes.values(), withPolicyCluster(advertised), facts, sessions)
     known.set(cacheKey, ofAllNodes)
@@ -108,7 +115,7 @@ const withPolicyCluster = (advertised: Advertised): Advertised => ({
 
 /**
  * The reasons why a node sends no routes, beginning with the one that is closest to success. If no node sends, the first that occurs is
- * reported.
+ * reported. Any other reason of a session counts as SessionsDown.
  */
 const CLOSEST_FIRST = [
   'NodeNotReady',

@@ -5,6 +5,8 @@
  *     BGPAdvertisement "all" covers that pool       advertiseService      the same on all nodes
  *     it selects n1, and so does BGPPeer "tor"      routeOnNode           an offer: 203.0.113.7/32 to tor
  *     shop/dns shares the address                   RouteTable            one route from both offers
+ *
+ * A result with the field `why` means that no route is sent.
  */
 import { BITS, cidrOf, cidrText, type Family, familyOf, type Ip, ipToInt } from '@clarion/inet'
 import { checkService, type NotAnnounceable } from '../announce/announceable.ts'
@@ -28,9 +30,10 @@ export interface Offer {
   readonly peers: readonly string[]
   /**
    * The number of reasons, from 0 to 2, why routers should use this route only if no other node offers it: the node is unhealthy, or is
-   * being drained. Two reasons weigh more than one.
+   * being drained. RouteTable uses only whether there is any, while predictions compare the numbers of different nodes.
    */
   readonly lowered: number
+  /** The link bandwidth, by which routers weigh the nodes. It is set only for policy Local, with clarion.dev/bandwidth-per-endpoint. */
   readonly bandwidthMbps: number | undefined
 }
 
@@ -80,6 +83,7 @@ export function routeOnNode(facts: AnnounceFacts, advertised: Advertised, node: 
   const selecting = advertisements.filter(({ nodeSelectors }) => matchesAny(nodeSelectors, node.labels))
   if (selecting.length === 0) return { service: key, why: 'NodeNotSelected' }
   if (isExcluded(node, facts.ignoreExcludeLB)) return { service: key, why: 'NodeLabeledExcludeBalancers' }
+  // The recursion ends after one step, because it is only entered for nodes whose network is available.
   const canReplaceNode = (other: NodeView) => !other.networkUnavailable && 'offers' in routeOnNode(facts, advertised, other)
   if (node.networkUnavailable && facts.nodes.values().some(canReplaceNode)) return { service: key, why: 'NodeNetworkUnavailable' }
   const readyCount = onlyLocalEndpoints ? countReady(facts.endpoints.get(key) ?? [], node.name) : undefined
@@ -107,8 +111,8 @@ export function whyUnfit(node: NodeView, ignoreExcludeLB: boolean): NodeUnfit | 
 const isExcluded = ({ labels }: NodeView, ignoreExcludeLB: boolean): boolean => !ignoreExcludeLB && labels.has(EXCLUDE_LABEL)
 
 /**
- * Whether an address goes out only in an aggregate. With externalTrafficPolicy Local, nodes without its endpoints then get its traffic
- * too.
+ * Whether an address goes out only in an aggregate, which is a route shorter than /32 or /128. With externalTrafficPolicy Local, nodes
+ * without its endpoints can then get its traffic too.
  */
 export function lacksHostRoute({ offers }: Routed): boolean {
   return offers.some(
@@ -121,6 +125,7 @@ function countReady(slices: readonly EndpointView[], node: string): number | und
   let ready: number | undefined
   for (const { servingNodes, readyCounts } of slices) {
     const at = servingNodes.indexOf(node)
+    // `readyCounts` is parallel to `servingNodes`, and is left out if each node has one ready endpoint.
     if (at >= 0) ready = (ready ?? 0) + (readyCounts?.[at] ?? 1)
   }
   return ready
@@ -140,6 +145,7 @@ function offerAddress(ip: Ip, advertisement: BgpAdvertisementView, { peers: all,
   const { aggregationLength, aggregationLengthV6, hostRoutes, mbpsPerEndpoint } = advertisement
   const lengths = new Set([family === 'ipv4' ? aggregationLength : aggregationLengthV6])
   if (ready !== undefined && hostRoutes) lengths.add(BITS[family])
+  // A node whose pods all terminate counts as having one, so that the bandwidth is not 0.
   const bandwidthMbps = ready === undefined || mbpsPerEndpoint === undefined ? undefined : mbpsPerEndpoint * Math.max(ready, 1)
   return [...lengths].map((length) => {
     const prefix = cidrText(cidrOf(family, ipToInt(ip), length))
@@ -147,6 +153,7 @@ function offerAddress(ip: Ip, advertisement: BgpAdvertisementView, { peers: all,
   })
 }
 
+/** A peer takes the family of its own address. One at an interface, or with dualStackAddressFamily, takes both. */
 const takesFamily = (peer: BgpPeerView, family: Family): boolean => peer.bothFamilies || (familyOfPeer(peer) ?? family) === family
 
 /**

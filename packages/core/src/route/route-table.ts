@@ -1,3 +1,7 @@
+/**
+ * Merges the "offers" of all Services into the BGP routes of one node. An offer is the route that one advertisement asks for because of one
+ * address (route-service.ts). The speaker sends the resulting changes to its sessions.
+ */
 import { byText } from '../config/fault.ts'
 import type { Offer } from './route-service.ts'
 
@@ -5,10 +9,13 @@ import type { Offer } from './route-service.ts'
 export interface PeerRoute {
   readonly peer: string
   readonly communities: readonly string[]
+  /** 0 means that no advertisement sets it. The same holds for `med`. */
   readonly localPref: number
   readonly med: number
+  /** How many extra times the node's AS number is prepended to the path. */
   readonly prepend: number
   readonly bandwidthMbps: number | undefined
+  /** Routers should use this route only if no other node has it, because this node is unhealthy or is being drained. */
   readonly lowered: boolean
 }
 
@@ -36,11 +43,15 @@ export class RouteTable {
     this.#inherited = [...inherited.keys()]
   }
 
+  /** The current route of each prefix. */
   get now(): ReadonlyMap<string, Route> {
     return this.#routes
   }
 
-  /** Removes and adds offers, and returns the routes that have changed as a result. */
+  /**
+   * Removes and adds offers, and returns the routes that have changed as a result. `removed` must have the very objects that were added
+   * earlier.
+   */
   change(removed: ReadonlySet<Offer>, added: readonly Offer[]): readonly RouteChange[] {
     const addedAt = Map.groupBy(added, ({ prefix }) => prefix)
     const dirty = new Set([...addedAt.keys(), ...Array.from(removed, ({ prefix }) => prefix), ...this.#inherited])
@@ -52,6 +63,7 @@ export class RouteTable {
     })
   }
 
+  /** Stores the offers of a prefix, and returns a change if its route differs now. `shared` has this change's routes by their JSON. */
   #setOffers(prefix: string, offers: readonly Offer[], shared: Map<string, Route>): RouteChange | undefined {
     if (offers.length === 0) {
       this.#offers.delete(prefix)

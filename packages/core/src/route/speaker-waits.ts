@@ -1,6 +1,9 @@
 /**
  * Applies to the Nodes what only their speakers know: a node's health, and that its pod network is merely restarting. Each speaker
  * reports both in its ConfigurationState, so that other programs can reach the same decisions as the speaker.
+ *
+ * A "wait" is a speaker's report that it waits for another program on its node. The "believed" reports are those of speakers that have not
+ * stopped.
  */
 import type { NodeView, SpeakerPodView, SpeakerWait } from '../facts.ts'
 import { type HealthByNode, isBootWait, type NodeHealth } from '../node-health.ts'
@@ -16,6 +19,7 @@ export const applyWait = (node: NodeView, wait: SpeakerWait | undefined): NodeVi
 interface ReportedFacts {
   readonly nodes: ReadonlyMap<string, NodeView>
   readonly speakers: ReadonlyMap<string, SpeakerPodView>
+  /** The waits that the speakers have written, by node. */
   readonly waits?: ReadonlyMap<string, SpeakerWait> | undefined
   readonly health?: HealthByNode | undefined
 }
@@ -35,8 +39,8 @@ export const believedWaits = (facts: ReportedFacts): ReadonlyMap<string, Speaker
   new Map([...dropStopped(facts.waits, facts)].filter(([, wait]) => wait === 'WaitsForPodNetwork'))
 
 /**
- * Returns the health of each unhealthy node. A speaker's direct answer replaces its written report, because a node that cannot reach the
- * API server cannot update that.
+ * Returns the health of each unhealthy node. A speaker's direct answer to a query (`answers`) replaces its written report, because a node
+ * that cannot reach the API server cannot update that.
  */
 export function believedHealth(
   facts: ReportedFacts,
@@ -51,6 +55,10 @@ export function believedHealth(
   return byNode
 }
 
+/**
+ * Returns the nodes with their speakers' reports applied: `mayNotForward` is set by their health, and `networkUnavailable` is cleared
+ * during a wait.
+ */
 export function nodesAsReported(facts: ReportedFacts, health = believedHealth(facts)): ReadonlyMap<string, NodeView> {
   const waits = believedWaits(facts)
   if (waits.size + health.size === 0) return facts.nodes

@@ -3,6 +3,7 @@ import { OF_NODE, standingRemedy, unansweredBecause } from '../announce/unanswer
 
 type Words = readonly [message: string, remedy: string]
 
+/** `OF_NODE` and `standingRemedy` supply the texts that layer 2 has for the same reason. To "dial" a peer is to connect to it. */
 export const WORDS = {
   // A node has no route for a Service.
   NoBGPAdvertisement: [

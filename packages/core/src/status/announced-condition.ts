@@ -9,6 +9,11 @@
  *
  * A Service without an address has no such condition. It could only repeat the empty status, and would cost two more writes for each
  * waiting Service. A client that waits for True also waits while the condition is missing.
+ *
+ * `reports` are those ServiceL2Statuses. `covered` says which kind of advertisement covers the Service, or with `Others` that another
+ * program announces it. `reach` has the BGP peers that get the routes (`sentTo`), or the reason why none does (`why`).
+ *
+ * Commands parse the messages, so a change of their wording must keep the parsers below working.
  */
 
 import { familyOf } from '@clarion/inet'
@@ -42,7 +47,10 @@ export function whyUnannouncedInCondition({ announcedCondition: shown }: Shown):
   return shown?.status === 'False' ? (/^\w+(?=: )/.exec(shown.message)?.[0] ?? shown.reason) : null
 }
 
-/** Why no route is sent, if the condition says that only a BGPAdvertisement covers the Service (`describeCoverage`). */
+/**
+ * Returns why no route is sent, if the condition says that only a BGPAdvertisement covers the Service. It looks for the words of
+ * `describeCoverage`.
+ */
 export function whyUnsentInCondition({ announcedCondition: shown }: Shown): UnansweredWords | undefined {
   const message = shown?.message ?? ''
   return /BGPAdvertisement\/\S+ covers it[;)]/.test(message) ? readUnanswered(message) : undefined
@@ -81,6 +89,7 @@ export function announcedCondition(
   const byLayer2 = layer2Condition(ips, reports, covered, isDown)
   const isOnlyRouted = byLayer2.status === 'False' && covered?.by === 'OnlyBGP'
   if ('why' in reach && byLayer2.status !== 'True') return isOnlyRouted ? unsentCondition(reach.why, covered) : byLayer2
+  // From here on, at least one protocol announces the Service.
   const protocols = [
     byLayer2.status === 'True' ? byLayer2.message : [],
     'sentTo' in reach ? SENT_BY_BGP + few(reach.sentTo, ', ') : [],
@@ -100,6 +109,7 @@ const LEFT_TO_OTHERS: ConditionView = {
   message: 'the installation has no speaker and no advertisement, so another program must announce the address',
 }
 
+/** Returns the condition of a Service that only BGP could announce, while no peer gets its routes. */
 function unsentCondition(why: string, covered: Coverage): ConditionView {
   const { message, remedy } = bgpWords(why)
   const text = unansweredText({ why, message: `${message} (${describeCoverage(covered)})`, remedy })

@@ -1,4 +1,8 @@
-/** Computes the status of an AddressReservation: each address with its holder, and whether the reservation is in force as written. */
+/**
+ * Computes the status of an AddressReservation: each address with its holder, and whether the reservation is in force as written.
+ *
+ * A "clash" is a part of its addresses that another reservation wins: an older one, or an exclusion.
+ */
 import { type Ip, ipFromInt } from '@clarion/inet'
 import type { AddressIndex, Holding } from '../addresses/address-index.ts'
 import type { Choice } from '../allocate/chosen-addresses.ts'
@@ -137,13 +141,16 @@ function heldIn({ ip, claim, shownBy }: Holding): readonly HeldBy[] {
   return by === undefined ? [] : [{ ip, by }]
 }
 
+/** The facts that `reservationStatusIn` cannot take from the index. `held` and `unchosen` are as in ReservationFacts. */
 export interface StatusFacts {
   readonly held: readonly HeldBy[]
   readonly services: ReadonlyMap<ServiceKey, ServiceView>
+  /** Why the reservation has fewer addresses than its spec.fromPool asks for, if it has. */
   readonly unchosen: Choice['missing']
   readonly now: number
 }
 
+/** Like `reservationStatus`, but looks up the pools and the other reservations in the index. */
 export function reservationStatusIn(
   index: AddressIndex,
   reservation: Reservation,

@@ -1,6 +1,6 @@
 /**
- * Finds reservations and quotas that match no pool, as after a pool was renumbered or renamed. They have no effect, but they are no
- * error: people create them before the pool, and the pool may belong to another installation.
+ * Finds reservations that lie in no pool, and quotas that name missing pools, as after a pool was renumbered or renamed. That is no error:
+ * people create them before the pool, and the pool may belong to another installation.
  */
 import type { AddressIndex } from '../addresses/address-index.ts'
 import type { Pools } from '../pools/pools.ts'

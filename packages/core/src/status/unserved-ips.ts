@@ -35,6 +35,7 @@ export function findIpsWithoutEndpoints(
   })
 }
 
+/** `unservedInCondition` searches for the words "serves no client", also in conditions that other releases have written. */
 export function describeUnserved({ ip, why }: UnservedIp): UnansweredWords {
   const { message, remedy } = why === 'NoEndpoints' ? NO_ENDPOINTS : bgpWords(why)
   return { why, message: `${ip} serves no client, because ${message}`, remedy }

@@ -14,6 +14,7 @@ import { isExpired, readReservations, reservationHas } from '../reserve/reservat
 import type { Span } from '../span.ts'
 import { clashText } from './reservation-status.ts'
 
+/** What the webhook knows of the cluster. An AddressClaim records one assigned address and the Services that hold it. */
 export interface StoredObjects {
   readonly pools: readonly ConfigObject<IPAddressPoolSpec>[]
   /** The reservations that exist before the request, by name. */
@@ -21,6 +22,7 @@ export interface StoredObjects {
   readonly namespaces: ReadonlyMap<string, Labels>
   /** The AddressClaims, or undefined while they were not read yet. */
   readonly claims: Iterable<Pick<ClaimView, 'address' | 'holders'>> | undefined
+  /** The time in milliseconds since the epoch. */
   readonly now: number
 }
 
@@ -49,8 +51,8 @@ export function reservationWarnings(incoming: ReservationView, context: StoredOb
 }
 
 /**
- * Warns of the Services that use addresses of a new exclusion. An exclusion takes no address away, so it resolves no conflict until they
- * have moved.
+ * Warns of the Services that use addresses of a new exclusion, which is a reservation with the mode Exclude. An exclusion takes no address
+ * away, so it resolves no conflict until they have moved.
  */
 export function exclusionWarnings(
   incoming: ReservationView,
@@ -92,6 +94,7 @@ export function quotaWarnings(incoming: QuotaView, context: StoredObjects): read
   ]
 }
 
+/** Builds the reservations as they would be with `incoming` stored, and lets quotas count the addresses of the claims. */
 function constraintsWith(
   { pools: written, reservations, namespaces, claims, now }: StoredObjects,
   incoming?: ReservationView,

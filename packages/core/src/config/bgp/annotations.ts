@@ -11,6 +11,7 @@ export const MED = 'clarion.dev/med'
 export const HOST_ROUTES = 'clarion.dev/host-routes'
 export const BANDWIDTH = 'clarion.dev/bandwidth-per-endpoint'
 
+/** The kind that each annotation belongs on. A new annotation must be listed here, or it is dropped when the object is parsed. */
 const KIND_OF: Readonly<Record<string, string>> = {
   [TAKE_OVER]: 'BGPPeer',
   [DEFAULT_GATEWAY]: 'BGPPeer',
@@ -27,6 +28,7 @@ export const annotationField = (name: string): string => `metadata.annotations[$
 
 export const asksToTakeOver = ({ annotations }: ConfigObject<unknown>): boolean => annotations?.[TAKE_OVER] === 'true'
 
+/** Reads the annotations of one object. A missing or invalid annotation gives undefined, or false for a flag. */
 export interface AnnotationReader {
   flag(name: string): boolean
   family(name: string): Family | undefined

@@ -4,6 +4,7 @@ import { byText, type ConfigFault, faultAt, namesTwice } from '../fault.ts'
 import type { BFDProfileSpec, ConfigObject } from '../objects.ts'
 import type { BfdProfileView } from './bgp-config.ts'
 
+/** Each row has a field of the spec, its minimum, its maximum, and the unit for messages. */
 const RANGES = [
   ['receiveInterval', 10, 60_000, 'ms'],
   ['transmitInterval', 10, 60_000, 'ms'],
@@ -12,6 +13,7 @@ const RANGES = [
   ['minimumTtl', 1, 254, ''],
 ] as const
 
+/** Returns the profiles in order of name. One that has errors is included as it is written. */
 export function readBfdProfiles(objects: readonly ConfigObject<BFDProfileSpec>[]): {
   readonly bfdProfiles: readonly BfdProfileView[]
   readonly faults: readonly ConfigFault[]

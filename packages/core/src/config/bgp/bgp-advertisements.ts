@@ -14,10 +14,13 @@ type AdvertisementObject = ConfigObject<BGPAdvertisementSpec>
 
 export interface BgpContext {
   readonly pools: readonly PoolView[]
+  /** The pools' entries of spec.addresses, against which the aggregation lengths are checked. */
   readonly entries: PoolEntries
   /** The names of the existing BGPPeers. */
   readonly peers: ReadonlySet<string>
+  /** The community that each alias of the Community objects stands for. */
   readonly aliases: ReadonlyMap<string, string>
+  /** Resolves node selectors to the existing nodes. */
   readonly placement: Placement
 }
 
@@ -51,8 +54,8 @@ export function readBgpAdvertisements(
 }
 
 /**
- * These two limits keep every ordinary route better than a "lowered" one, with which a node sheds traffic (rules/path.ts in the package
- * bgp).
+ * A node that sheds traffic "lowers" its routes: it prepends its AS 11 times, and adds 4,000,000,001 to the MED (rules/path.ts in the
+ * package bgp). These two limits are each one less, so that every ordinary route has a shorter path and a lower MED than a lowered one.
  */
 const MAX_PREPENDS = 10
 const HIGHEST_MED = 4_000_000_000
@@ -183,7 +186,8 @@ function aggregationFaults(
 }
 
 /**
- * A route must not be wider than the pool's entry, because the surplus may belong to another network. Only the first such entry is named.
+ * A route must not be wider than the pool's entry, because the surplus may belong to another network. For a range, which consists of
+ * several CIDRs, the widest of them counts. Only the first offending entry is named.
  */
 function checkNotWiderThanPool(
   family: Family,

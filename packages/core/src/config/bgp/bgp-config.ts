@@ -15,8 +15,12 @@ export interface BgpAdvertisementView {
   readonly name: string
   /** The names of the pools that the advertisement covers, by name or by selector. */
   readonly pools: ReadonlySet<string>
+  /**
+   * The prefix length of the routes for IPv4, and in the next field for IPv6. A route that is shorter than /32 or /128 is an "aggregate".
+   */
   readonly aggregationLength: number
   readonly aggregationLengthV6: number
+  /** The LOCAL_PREF for peers in our own AS. It is 0 if the advertisement sets none. */
   readonly localPref: number
   /** The communities in the forms `65000:1` and `large:65000:1:2`, sorted and without duplicates. Aliases are resolved. */
   readonly communities: readonly string[]
@@ -30,6 +34,7 @@ export interface BgpAdvertisementView {
   readonly prepend?: number | undefined
   /** Whether `prepend` comes from spec.asPathPrepend, and not from the annotation. */
   readonly isPrependInSpec?: boolean
+  /** The MULTI_EXIT_DISC of the routes. Routers prefer the lowest. */
   readonly med?: number | undefined
   /** Services with externalTrafficPolicy Local get host routes beside the aggregate. */
   readonly hostRoutes?: boolean | undefined
@@ -50,10 +55,12 @@ export interface BgpPeerView {
   /** Where the peer is: at an address, at the other end of an interface, or at each node's default gateways of a family. */
   readonly at: { readonly address: Ip } | { readonly interface: string } | { readonly gateway: Family }
   readonly port: number
+  /** The Linux VRF of the session. It is empty for the default one. */
   readonly vrf: string
   readonly sourceAddress: Ip | undefined
   readonly routerId: Ip | undefined
   readonly timers: PeerTimers
+  /** A node must match any of these selectors to dial the peer. An empty list selects every node. */
   readonly nodeSelectors: readonly Selector[]
   readonly password: string | undefined
   /** The name of the Secret that has the password. */
@@ -65,13 +72,16 @@ export interface BgpPeerView {
   readonly ebgpMultiHop: boolean
   /** Whether one session carries the routes of both IPv4 and IPv6. */
   readonly bothFamilies: boolean
-  /** The annotation clarion.dev/take-over asks speakers to dial the peer, although another program may have served it. */
+  /**
+   * The annotation clarion.dev/take-over. Speakers do not dial a peer that existed before Clarion had BGP, because another program may
+   * serve it, unless it has this annotation.
+   */
   readonly takeOver?: boolean | undefined
-  /** The peer comes from the stored copy of the configuration, which omits its password. */
+  /** The peer comes from the copy of the configuration that the controller stores in a ConfigMap, which omits its password. */
   readonly passwordNotKept?: boolean | undefined
 }
 
-/** Returns the family of the peer's address. It is undefined for an unnumbered peer, which may have either. */
+/** Returns the family of the peer's address. It is undefined for a peer at an interface (unnumbered BGP), which may have either. */
 export function familyOfPeer({ at }: Pick<BgpPeerView, 'at'>): Family | undefined {
   if ('address' in at) return familyOf(at.address)
   return 'gateway' in at ? at.gateway : undefined

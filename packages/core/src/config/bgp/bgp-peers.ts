@@ -37,6 +37,7 @@ export function readBgpPeers(
 
 interface Read {
   readonly view: BgpPeerView
+  /** What is compared with other peers, to find two sessions with one router. */
   readonly identity: PeerIdentity
   readonly faults: readonly ConfigFault[]
   readonly warnings: readonly ConfigFault[]
@@ -63,6 +64,7 @@ function readPeer(object: PeerObject): Read {
   const { timers, faults: timerFaults } = readTimers(spec, at)
   const { selectors: nodeSelectors, faults: selectorFaults } = readSelectors(spec.nodeSelectors, at('spec.nodeSelectors'))
   const gateway = annotations.family(DEFAULT_GATEWAY)
+  // Where the spec puts the peer. With the annotation for the default gateway, that is only a placeholder.
   const written = peerIp === undefined ? { interface: link } : { address: peerIp }
   const identity = {
     name,
@@ -114,8 +116,9 @@ function readPeer(object: PeerObject): Read {
 /**
  * Checks that a peer has exactly one of peerAddress and interface.
  *
- * A peer at the default gateway needs one too, as a placeholder, because releases up to 0.4 ignore the annotation. They refuse all BGP
- * objects if a peer has neither, and they dial the node itself at an address of zeros. An interface that does not exist is harmless.
+ * A peer at the default gateway (the annotation clarion.dev/default-gateway) needs one too, as a placeholder, because releases up to 0.4
+ * ignore the annotation. They refuse all BGP objects if a peer has neither, and they dial the node itself at an address of zeros. An
+ * interface that does not exist is harmless.
  */
 function checkPeerLocation(spec: BGPPeerSpec, gateway: Family | undefined, at: (field: string) => Place): readonly ConfigFault[] {
   const { peerAddress = '', interface: link = '' } = spec

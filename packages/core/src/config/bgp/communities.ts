@@ -2,7 +2,10 @@
 import { byText, type ConfigFault, faultAt, itemOf, quote } from '../fault.ts'
 import type { CommunitySpec, ConfigObject } from '../objects.ts'
 
-/** Returns the community of each alias. If an alias is defined twice, the error is reported on the object whose name sorts later. */
+/**
+ * Returns the community of each alias, in canonical form. If an alias is defined twice, the error is reported on the object whose name
+ * sorts later.
+ */
 export function readCommunities(objects: readonly ConfigObject<CommunitySpec>[]): {
   readonly aliases: ReadonlyMap<string, string>
   readonly faults: readonly ConfigFault[]
@@ -33,6 +36,7 @@ export function readCommunities(objects: readonly ConfigObject<CommunitySpec>[])
   return { aliases, faults }
 }
 
+/** Breaks the tie between objects of one name, which a folder of manifests can have. */
 function textOf({ spec }: ConfigObject<CommunitySpec>): string {
   return JSON.stringify(spec.communities.map(({ name, value }) => [name, value]))
 }
@@ -52,6 +56,7 @@ export function parseCommunity(text: string): { readonly community: string } | {
 
 function parseSections(text: string, parts: readonly string[], max: number, prefix: string) {
   const numbers = parts.map((part) => (/^\d+$/.test(part) ? Number(part) : Number.NaN))
+  // The comparison is negated so that it also catches NaN.
   const wrong = numbers.findIndex((number) => !(number <= max))
   if (wrong < 0) return { community: `${prefix}${numbers.join(':')}` }
   return { why: `invalid community value: invalid section ${quote(parts[wrong] ?? '')} of ${quote(text)}, from 0 to ${max}` }

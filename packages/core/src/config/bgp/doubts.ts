@@ -6,11 +6,12 @@ import { type BgpAdvertisementView, type BgpConfig, type BgpPeerView, isForPeer 
 import type { Placement } from './local-pref.ts'
 
 /**
- * Few nodes reboot faster than this. A node that is back within the hold time resets its old connection, which the router takes for a
- * graceful restart.
+ * Few nodes reboot faster than this. A node that is back within the hold time resets its old connection. The router takes that for a
+ * graceful restart, and keeps the routes although the node cannot forward yet. With a hold time up to this limit, the session ends first.
  */
 const FASTEST_REBOOT_MS = 10_000
 
+/** `placement` resolves node selectors to the existing nodes. */
 export function findDoubts({ peers, advertisements }: BgpConfig, placement: Placement): readonly ConfigFault[] {
   return [
     ...peers.flatMap((peer) => [...doubtPeer(peer, placement)]),

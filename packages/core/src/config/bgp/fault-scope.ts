@@ -4,6 +4,9 @@
  *     BGPPeer "tor-b" selects n3, and names a missing BFDProfile
  *     n3 keeps its last valid BGP configuration, and reports the fault
  *     n1 and n2 use the present objects without "tor-b", and report nothing
+ *
+ * A node is "affected" if a fault concerns it, and an object is "suspect" if it has a fault or uses an object that has one. `placement`
+ * resolves node selectors, and `nodesOf([])` gives all nodes. A speaker passes only its own node, so it is affected wholly or not at all.
  */
 import { byText, type ConfigFault } from '../fault.ts'
 import type { BgpObjects } from '../objects.ts'
@@ -43,7 +46,7 @@ export class FaultScope {
 
   /**
    * Returns the BGP configuration to use. A suspect object that applies only to affected nodes is replaced by its version in `before`, or
-   * dropped. If all nodes are affected, the result is `before`.
+   * dropped. If there are faults and all nodes are affected, or no node is known, the result is `before`, the last valid configuration.
    */
   configInForce(before: BgpConfig = NO_BGP): BgpConfig {
     if (this.#faults.length === 0) return this.#bgp
@@ -55,6 +58,7 @@ export class FaultScope {
     const inForce = <T extends User>(present: readonly T[], last: readonly T[]) =>
       present.flatMap((user) => {
         const isUsable = !suspects.has(user) || !this.#nodesOf(user).every(isAffected)
+        // The old version is used only if it applies to an affected node, because the other nodes do not go back to it.
         return isUsable ? user : last.filter((old) => old.name === user.name && this.#nodesOf(old).some(isAffected))
       })
     const { advertisements, peers, bfdProfiles } = this.#bgp
@@ -70,6 +74,7 @@ export class FaultScope {
     if (kind === 'BFDProfile') return peers.filter(({ bfdProfile }) => bfdProfile === name)
     // The fault is in a Community, so it concerns the advertisements that use the faulty alias.
     const defined = this.#objects.communities.flatMap(({ spec }) => spec.communities)
+    // The fault's `entry` is the alias if that is defined twice, and otherwise the invalid value.
     const aliases = fault === 'AliasTwice' ? [entry] : defined.filter(({ value = '' }) => value === entry).map(({ name }) => name)
     const using = this.#objects.advertisements.filter(({ spec }) => spec.communities.some((alias) => aliases.includes(alias)))
     return advertisements.filter((advertisement) => using.some((user) => user.name === advertisement.name))

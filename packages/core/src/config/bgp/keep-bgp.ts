@@ -1,8 +1,10 @@
 /**
- * Keeps the BGP objects in force when they vanish because their CRD is deleted. The API server then deletes the objects one by one, and
- * the kind last, which at first looks like an operator's deletion. So a deleted object stays in force for a second (FOLLOW_MS), in which
- * the others of its kind would follow. If none is left, they all stay for DELIBERATE_MS. If the kind is gone by then, they stay until
- * there are new ones.
+ * Keeps the BGP objects in force when they vanish because their CRD is deleted. The API server then deletes the objects one by one, and the
+ * kind last, which at first looks like an operator's deletion. So a deleted object stays in force for a second (FOLLOW_MS), in which the
+ * others of its kind would follow. If none is left, they all stay for ten seconds (DELIBERATE_MS). If the kind is gone by then, they stay
+ * until there are new ones.
+ *
+ * keep-config.ts calls this, and ends the keeping when no address depends on the objects. All times are monotonic milliseconds.
  */
 import { DELIBERATE_MS, FOLLOW_MS, type Signs } from '../deletion.ts'
 import type { BgpKind, BgpObjects, ConfigObject } from '../objects.ts'
@@ -15,11 +17,17 @@ export interface KeptBgp {
   readonly objects: BgpObjects | undefined
   /** The kinds that are gone, and whose last objects stay in force. */
   readonly kept: readonly BgpKind[]
-  /** Undefined means that the objects come from an earlier process, so their deletion is not recent, and gets no delay. */
+  /**
+   * The deletions that are being delayed. Undefined means that the objects come from an earlier process, so a deletion is not recent, and
+   * gets no delay.
+   */
   readonly deletions: OpenDeletions | undefined
 }
 
-/** Returns the objects in force, given those that were just `read`. Call it again at each time in `dueAt`. */
+/**
+ * Returns the objects in force, given those that were just `read`. Call it again at each time in `dueAt`. `gone` has the kinds whose CRD
+ * seems to be deleted, and `stale` those whose watch is interrupted.
+ */
 export function keepBgp(
   before: KeptBgp,
   read: BgpObjects | undefined,
@@ -30,6 +38,7 @@ export function keepBgp(
   const deletions = new Map<BgpKind, number>()
   const dueAt: number[] = []
 
+  // Returns the objects in force of one kind, and adds to the three collections above.
   const keepKind = <T extends ConfigObject<unknown>>(
     kind: BgpKind,
     present: readonly T[],
@@ -37,6 +46,7 @@ export function keepBgp(
   ): readonly T[] => {
     const names = new Set(present.map(({ name }) => name))
     const deleted = old.filter(({ name }) => !names.has(name))
+    // Nobody creates objects while their CRD is being deleted, so a new one shows that the deletions are an ordinary edit.
     const hasNew = present.length + deleted.length > old.length
     if (deleted.length === 0 || hasNew) return present
     const isEmpty = present.length === 0

@@ -2,6 +2,8 @@
  * Finds BGPAdvertisements that would give one route different values of LOCAL_PREF. Two advertisements of a pool with different values
  * are refused, unless they provably never meet: their aggregation lengths, their peers or their nodes differ. With serviceSelectors the
  * conflict depends on the Service, so it is found later, when its routes are computed (route/route-service.ts).
+ *
+ * The file also has `Placement`, which resolves node selectors for all checks of the BGP objects.
  */
 import type { NodeView, PoolView } from '../../facts.ts'
 import { byText, type ConfigFault, faultAt } from '../fault.ts'
@@ -13,6 +15,7 @@ interface Families {
   readonly ipv6: boolean
 }
 
+/** Two advertisements that conflict in a pool. `earlier` is the one whose name sorts first, and the error is reported on `later`. */
 interface Conflict {
   readonly later: BgpAdvertisementView
   readonly earlier: BgpAdvertisementView
@@ -44,6 +47,7 @@ export function localPrefConflicts(
   }))
 }
 
+/** The advertisements that cover one pool, in order of name. */
 interface Competition {
   readonly pool: string
   readonly families: Families
@@ -121,8 +125,8 @@ export class Placement {
   }
 
   /**
-   * Whether some node is selected by both lists. While no node is known, that is assumed only if a list is empty or both have the same
-   * selector.
+   * Whether some node is selected by both lists. While no node is known, that is assumed only if a list selects everything, or both contain
+   * the same selector.
    */
   haveCommonNode(a: readonly Selector[], b: readonly Selector[]): boolean {
     const [keyA, keyB] = [canonicalSelectors(a), canonicalSelectors(b)]
@@ -158,6 +162,7 @@ export class Placement {
    */
   groupByNode<T extends { readonly nodeSelectors: readonly Selector[] }>(all: readonly T[]): readonly (readonly T[])[] {
     if (this.#nodes.size === 0) return groupBySelector(all)
+    // Objects with equal selectors form a group. Each node gets the indexes of its groups, and equal lists of indexes are merged.
     const order = new Map(all.map((object, i) => [object, i]))
     const groups = [...Map.groupBy(all, ({ nodeSelectors }) => canonicalSelectors(nodeSelectors).join('|')).values()]
     const byNode = new Map<string, number[]>()

@@ -22,12 +22,14 @@ export interface PeerIdentity {
   readonly routerId: string
 }
 
+/** One check of pairs. `peer` is the one that gets the fault, and `first` the one that it clashes with. */
 interface Rule {
   readonly fault: ConfigFaultWord
   readonly field: string
   /** Only peers with the same group are compared. A peer whose group is undefined is compared with none. */
   readonly group: (peer: PeerIdentity) => string | undefined
   readonly clash: (peer: PeerIdentity, first: PeerIdentity) => boolean
+  /** Returns the faulty value, and `what` the message. */
   readonly entry: (peer: PeerIdentity) => string
   readonly what: (peer: PeerIdentity, first: PeerIdentity) => string
 }
@@ -48,6 +50,7 @@ const REFUSED: readonly Rule[] = [
     fault: 'PeerTwice',
     field: annotationField(DEFAULT_GATEWAY),
     group: ({ gateway, vrf, port }) => gateway && `${gateway} ${vrf} ${port}`,
+    // Equal placeholders are already reported by the rule above.
     clash: (peer, first) => peer.at !== first.at,
     entry: ({ gateway }) => `gateway-${gateway}`,
     what: (peer, first) => `peer ${quote(`gateway-${peer.gateway}`)} already exists as ${other(first)}`,
@@ -82,6 +85,7 @@ const WARNED: readonly Rule[] = [
   },
 ]
 
+/** `peers` must be sorted by name. */
 export function findClashes(
   peers: readonly PeerIdentity[],
   placement: Placement,
@@ -105,6 +109,7 @@ function clashesBy({ fault, field, group, clash, entry, what }: Rule, peers: rea
   const clashesWith = new Map<PeerIdentity, PeerIdentity>()
   for (const [, inGroup] of groupsOfSeveral) {
     const [sample] = inGroup
+    // If no peer of the group clashes with the first, no two of them clash, and the nodes need not be resolved.
     if (sample === undefined || inGroup.every((peer) => peer === sample || !clash(peer, sample))) continue
     for (const [first, ...others] of placement.groupByNode(inGroup)) {
       if (first === undefined) continue

@@ -1,3 +1,7 @@
+/**
+ * Reads the four kinds of BGP objects together, for read-config.ts. A "fault" is an error, and fault-scope.ts limits each to the nodes that
+ * use the faulty object.
+ */
 import type { PoolView } from '../../facts.ts'
 import { type ConfigFault, faultAt, quote } from '../fault.ts'
 import type { BgpObjects, ConfigObject, IPAddressPoolSpec } from '../objects.ts'
@@ -13,6 +17,7 @@ import { type Nodes, Placement } from './local-pref.ts'
 interface BgpContext {
   /** The pools as the operator wrote them. */
   readonly written: readonly ConfigObject<IPAddressPoolSpec>[]
+  /** The cluster's nodes, against which node selectors are resolved. The map is empty if they are not known. */
   readonly nodes: Nodes
   /** The node of the speaker that reads. Only problems that affect it are returned. If it is undefined or not among `nodes`, all are. */
   readonly node: string | undefined
@@ -29,6 +34,7 @@ export function readBgp(
   pools: readonly PoolView[],
   { written, nodes, node, before }: BgpContext,
 ): { readonly bgp: BgpConfig; readonly faults: readonly ConfigFault[]; readonly warnings: readonly ConfigFault[] } {
+  // A speaker looks only at its own node.
   const ownNode = [...nodes].filter(([name]) => name === node)
   const placement = new Placement(ownNode.length > 0 ? new Map(ownNode) : nodes)
   const { bfdProfiles, faults: profileFaults } = readBfdProfiles(objects.bfdProfiles)
@@ -52,6 +58,7 @@ export function readBgp(
   ]
   const warnings = [...peerProblems.warnings, ...advertisementProblems.warnings, ...findDoubts(bgp, placement)]
   const scope = new FaultScope(objects, bgp, faults, placement)
+  // A located problem has no `nodes` if it affects all. For a speaker, "all" is its own node, so it keeps exactly those problems.
   const locate = (problems: readonly ConfigFault[]) =>
     problems.map((fault) => scope.locate(fault)).filter((fault) => ownNode.length === 0 || fault.nodes === undefined)
   return {
@@ -90,6 +97,7 @@ function echoWithIpv6(
   })
   return echoPeers.flatMap(({ name, bfdProfile = '', nodeSelectors }) => {
     const forPeer = ipv6Advertisements.filter(({ peers }) => peers.size === 0 || peers.has(name))
+    // Without a common node, the fault is still returned, but with an empty list of affected nodes.
     const by = forPeer.find((advertisement) => placement.haveCommonNode(advertisement.nodeSelectors, nodeSelectors)) ?? forPeer[0]
     if (by === undefined) return []
     const what = `the profile has echo mode, and IPv6 addresses of IPAddressPool/${by.pool} are advertised to this peer by BGPAdvertisement/${by.name}`
