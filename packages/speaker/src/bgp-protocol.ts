@@ -1,6 +1,8 @@
 /**
  * The messages about BGP between the main thread and the fast worker. The main thread knows the cluster, and sends this node's peers and
  * routes. The worker runs the sessions, chooses families and next hops, and reports.
+ *
+ * To "dial" a peer is to open a BGP connection to it. End-of-RIB is the BGP message that says that all routes have been sent.
  */
 import type { BfdStatus } from '@clarion/bfd/rules'
 import type { RouteAttributes, SessionStatus } from '@clarion/bgp/rules'

@@ -39,6 +39,7 @@ const addresses = (value: string): readonly string[] =>
     .map((a) => a.trim())
     .filter((a) => a !== '')
 
+/** `ml` stands for memberlist, MetalLB's gossip library. `needs` names another flag without which this one has no effect. */
 export const SPEAKER_FLAGS = {
   ...COMMON_FLAGS,
   'node-name': { env: 'METALLB_NODE_NAME', default: '', parse: text, about: 'name of this node (required)' } as Flag<string>,

@@ -15,9 +15,13 @@ type Table = Extract<ToWorker, { type: 'table' }>
 type NodeList = 'candidates' | 'preferred' | 'lasting' | 'unavailable' | 'terminating'
 type Entry<List> = Omit<TableEntry, NodeList> & { readonly candidates: List } & { readonly [K in NodeList]?: List | undefined }
 type Delta<List> = Extract<TableDelta, { do: 'delete' }> | { readonly do: 'set'; readonly entry: Entry<List> }
+/** A delta that changes only an entry's `lasting` list (cordons.ts). `gaps` are the indexes of the candidates that this list omits. */
 type Cordon = { readonly do: 'cordon'; readonly address: Ip; readonly gaps: readonly number[] }
 
-/** The last entry sent for each address. Each thread keeps its own map, and passes it to every call of `packMessage` or `unpackMessage`. */
+/**
+ * The last entry sent for each address. Each thread keeps its own map, and passes it to every call of `packMessage` or `unpackMessage`. The
+ * two maps stay equal only if each packed message is unpacked exactly once, and in order.
+ */
 export type LastEntries = Map<Ip, TableEntry>
 
 interface PackedTable extends Omit<Table, 'deltas'> {

@@ -15,10 +15,14 @@ import { createState, type State } from './main/state.ts'
 import type { HeartbeatOptions, WorkerOptions } from './protocol.ts'
 import { rank } from './rank.ts'
 
+/** The heartbeat interval of each `--failover-profile`. */
 const INTERVAL_MS = { fast: 100, steady: 200, fastest: 25 }
 
 type PassedToMainThread = 'namespace' | 'cluster' | 'clock' | 'log' | 'metrics' | 'proxyChecks' | 'keep'
 
+/**
+ * What a speaker needs from its surroundings. `Pattern` is the form of the interface patterns: strings if they must cross to a real thread.
+ */
 export interface SpeakerHost<Pattern> extends Pick<MainThreadOptions, PassedToMainThread> {
   readonly wallNow: () => number
   readonly nodeChecks?: Omit<NodeChecks, 'family'> | undefined
@@ -58,6 +62,7 @@ export function startSpeaker<Pattern>(flags: SpeakerFlags, host: SpeakerHost<Pat
     nodeChecks: isKubernetes && nodeChecks ? { ...nodeChecks, family: address ? familyOf(address) : 'ipv4' } : undefined,
     rank,
     observed,
+    // `send` is defined below, so the main thread must not send anything while it is created.
     send: (message) => send(message),
   })
   const shown = { ...main, node, version: VERSION, gossip: gossip !== undefined, observed, wallNow, clock }

@@ -1,4 +1,9 @@
-/** The interface between the main thread and its two announcers, layer 2 and BGP. Neither announcer knows of the other. */
+/**
+ * The interface between the main thread and its two announcers, layer 2 and BGP. Neither announcer knows of the other.
+ *
+ * An announcer is called in this order: `begin` (only if the API server is down at the start), `pass`, `serve`, `pass` for each later
+ * change, `prepareLeave`, `end`. main-thread.ts makes these calls. "Kept" facts are those in facts.json (kept-facts.ts).
+ */
 
 import type { Change, Cluster, ClusterFacts } from '@clarion/cluster'
 import type { Configuration, Effect, RecordEvent, ServiceKey } from '@clarion/core'
@@ -35,7 +40,7 @@ export interface AnnouncerHost {
   isBgpRefused(): boolean
   /** Updates this node's ConfigurationState after one of the announcer's waits, such as that for the pod network, has ended. */
   reportWait(): void
-  /** Writes to the cluster, and logs a failure. */
+  /** Writes to the cluster. A failure is logged, and does not reject. */
   perform(effect: Effect): Promise<void>
   /** Schedules a save of facts.json (kept-facts.ts), because the announcer's part of it has changed. */
   keepSoon(): void
@@ -43,6 +48,7 @@ export interface AnnouncerHost {
   readonly proxy: Pick<ProxyReadiness, 'isReady' | 'bootWait' | 'waitsFor' | 'onChange'>
 }
 
+/** `Kept` is the announcer's part of facts.json, and `Message` the type of the worker's reports to it. */
 export interface Announcer<Kept, Message = FromWorker> {
   /** Starts announcing from the facts that the previous speaker saved on disk, because the API server does not answer. */
   begin(kept: KeptFacts, secretKey: Uint8Array | undefined): void

@@ -1,3 +1,4 @@
+/** Opens the speaker's view of the cluster: a watch cache on the API server, or a folder of manifests for running without Kubernetes. */
 import type { Cluster } from '@clarion/cluster'
 import { openFolder } from '@clarion/folder'
 import { BGP_KINDS, SPEAKER_KINDS } from '@clarion/kinds'
@@ -44,6 +45,7 @@ export function connectServer(flags: SpeakerFlags, host: ServerHost): ClusterCon
       podName: flags['pod-name'] || undefined,
       gossipSecret: flags['ml-secret-name'] || undefined,
     }),
+    // `sibling` is a client on the same connection with its own limits, so that a scrape does not wait behind status writes.
     review: metricsReview(client.sibling(), (error) => log.warn('token review failed', { op: 'metrics', error })),
   }
 }

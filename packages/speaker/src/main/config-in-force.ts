@@ -1,6 +1,9 @@
 /**
  * Holds the configuration that the speaker uses. If a new configuration is invalid, the last valid one stays in force, and the errors are
  * reported in the log, the metrics and the ConfigurationState.
+ *
+ * main-thread.ts calls `take`, lets the announcers reconcile, and then calls `report`. "Kept" kinds are those whose objects have vanished,
+ * as when a CRD is deleted, and whose last objects stay in use. A "former pool" is a deleted pool whose IPs Services still have.
  */
 import { isDeepStrictEqual } from 'node:util'
 import type { ClusterFacts } from '@clarion/cluster'
@@ -48,6 +51,7 @@ export interface ConfigInForce {
   withFormerPool(service: ServiceKey): Configuration | undefined
   /** Validates the objects, and puts them in force if they are valid. Returns their errors and warnings, for `report`. */
   take(objects: ConfigObjects): ConfigVerdict
+  /** Whether the BGP objects of the last `take` had errors. Those do not make the rest of the configuration invalid. */
   isBgpRefused(): boolean
   /** Whether the node's labels have changed since `take`, so that other BGP objects and their faults may apply to it. */
   hasOtherLabels(objects: ConfigObjects): boolean
@@ -60,6 +64,7 @@ export function createConfigInForce({ node, facts, bgp, log, metrics, nodeReport
   let config: Configuration | undefined
   let bgpFaults: readonly ConfigFault[] = []
   let evaluatedLabels: NodeView['labels'] | undefined
+  // Each of these three functions takes the whole present list, and logs only what has changed.
   const faults = standingFaults<ConfigFault>((fault) =>
     log.error('configuration refused', { ...fieldsOf(fault), event: 'configStale' }),
   )

@@ -11,8 +11,8 @@ import type { Clock, Log } from '@clarion/program'
 const WRITTEN_MS = 5_000
 /**
  * A failed first read of the copy is retried only `repeats` times, because neither a damaged copy nor a silent API server may keep the
- * speaker from serving. Transient errors, as from a busy or failing server, are retried for all of `withinMs`, because without the copy
- * the speaker does not announce Services whose pool is gone.
+ * speaker from serving. Transient errors, as from a busy or failing server, are retried for all of `withinMs`, because without the copy the
+ * speaker does not announce Services whose pool is gone. No retry is scheduled after `withinMs`.
  */
 const FIRST_READ = { repeats: 3, everyMs: 1_000, withinMs: 15_000 }
 
@@ -29,14 +29,14 @@ export interface FormerConfigSource {
 export async function findFormerConfig({ cluster, clock, log }: FormerConfigSource): Promise<ConfigObjects | undefined> {
   const wait = (ms: number): Promise<void> => new Promise((over) => clock.after(ms, over))
   const repeatUntil = clock.now() + FIRST_READ.withinMs
-  const read = async (repeats = 0): Promise<ConfigObjects | undefined> => {
+  const read = async (retriesLeft = 0): Promise<ConfigObjects | undefined> => {
     const answer = await cluster.keptConfig?.()
     if (answer === undefined || 'objects' in answer) return answer?.objects
-    const mayRetry = repeats > 0 || answer.isTransient
+    const mayRetry = retriesLeft > 0 || answer.isTransient
     if (mayRetry && clock.now() < repeatUntil) {
       log.info('reading the kept configuration again', { op: 'startup', error: answer.unread })
       await wait(FIRST_READ.everyMs)
-      return read(repeats - 1)
+      return read(retriesLeft - 1)
     }
     log.warn('kept configuration not read', { op: 'startup', error: answer.unread })
     return undefined
@@ -52,6 +52,7 @@ export async function findFormerConfig({ cluster, clock, log }: FormerConfigSour
   const onlyAdvertisementsAreGone = pools.length > 0 && l2Advertisements.length === 0 && former.l2Advertisements.length > 0
   if (!onlyAdvertisementsAreGone || areCrdsMissing(cluster)) return former
   log.info('all advertisements are gone: checking whether they were deleted on purpose', { op: 'startup' })
+  // The controller counts a deletion as deliberate if the CRD still exists DELIBERATE_MS later, and then updates its copy.
   await wait(DELIBERATE_MS + WRITTEN_MS)
   return (await read()) ?? former
 }

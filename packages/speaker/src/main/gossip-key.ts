@@ -21,7 +21,8 @@ export const gossipKey = (secret: Uint8Array): Uint8Array | undefined => deriveG
 
 /**
  * Tells the worker which keys gossip accepts. MetalLB since 0.16.2 uses the hash of the secret, and MetalLB 0.13 only its first 16 bytes.
- * Two secrets may begin alike, so that short key counts only while a pod of MetalLB exists. Heartbeats accept neither.
+ * Two secrets may begin alike, so that short key counts only while a pod of MetalLB exists. Both variants are sent as `aliases` of
+ * Clarion's own key, and heartbeats accept neither.
  */
 export class GossipKeys {
   readonly #send: (message: ToWorker) => void

@@ -22,6 +22,7 @@ const PIECE_CHARACTERS = 64_000
 const MAX_AGE_MS = 24 * 3_600_000
 
 export interface KeptFacts {
+  /** The layer 2 table: the candidate nodes of each address. */
   readonly entries: readonly TableEntry[]
   readonly clusterUid: string | undefined
   /** Addresses where other speakers may be. */
@@ -104,6 +105,7 @@ function* inPieces({ entries, ...rest }: KeptFacts): Generator<string> {
     yield piece
     piece = ''
   }
+  // `slice(1)` drops the opening brace, so that the other fields continue the same object. `rest` is never empty: it has `peers`.
   yield `${piece}],${JSON.stringify(rest).slice(1)}`
 }
 
@@ -117,6 +119,7 @@ export async function readFacts(
   if (typeof text !== 'string') return text.code === 'ENOENT' ? undefined : { refused: 'FactsUnreadable' }
   const end = text.indexOf('\n')
   const header = headerSchema.safeParse(fromJson(text.slice(0, end)))
+  // The checksum covers neither the first line nor the final newline.
   const rest = text.slice(end + 1, -1)
   if (!header.success) return { refused: 'FactsDamaged' }
   if (header.data.version !== VERSION) return { refused: 'FactsOfOtherVersion' }

@@ -1,4 +1,8 @@
-/** Reports the nodes whose heartbeats have stopped, so that the controller can mark their pods. */
+/**
+ * Reports the nodes whose heartbeats have stopped, so that the controller can mark their pods.
+ *
+ * It runs only with `--report-lost-nodes`, and writes to this node's ConfigurationState.
+ */
 import { hash } from 'node:crypto'
 import { isDeepStrictEqual } from 'node:util'
 import { findLostNodes, type LostReport, NO_LOST_REPORT } from '@clarion/core'
@@ -9,6 +13,7 @@ import type { NodeReport } from './node-report.ts'
 type HeardMessage = Extract<FromWorker, { readonly type: 'verdict' | 'counters' }>
 type LostNodesOptions = Pick<AnnouncerOptions, 'node' | 'cluster' | 'clock' | 'log'>
 
+/** Orders the speakers for a lost node, so that they agree on which of them report it. */
 const rank = (reporter: string, lost: string): string => hash('sha256', `${reporter}#${lost}`)
 
 /**

@@ -1,7 +1,9 @@
 /**
- * The speaker's main thread. It turns the watched objects into a table of addresses and routes for the fast worker, and turns the
- * worker's reports into logs, metrics and statuses. Failover does not wait for this thread, so it may run late without harm. The program
- * and the simulations run this same code.
+ * The speaker's main thread. It turns the watched objects into a table of addresses and routes for the fast worker, and turns the worker's
+ * reports into logs, metrics and statuses. Failover does not wait for this thread, so it may run late without harm. The program and the
+ * simulations run this same code.
+ *
+ * It drives two announcers, layer 2 and BGP (announcer.ts). "Kept" facts are those in facts.json, for a restart without the API server.
  */
 
 import { type Change, isRefusal, type ObjectFault, staleKinds } from '@clarion/cluster'
@@ -25,6 +27,7 @@ import { NodeReport } from './node-report.ts'
 import { type ProxyChecks, ProxyReadiness } from './proxy/readiness.ts'
 
 export interface MainThreadOptions extends L2Options {
+  /** The health checks of kube-proxy. If this is undefined, announcements do not wait for the proxy. */
   readonly proxyChecks?: ProxyChecks | undefined
   /** Access to the host for the node's health checks. If it is undefined, the node's health is not checked. */
   readonly nodeChecks?: NodeChecks | undefined
@@ -78,6 +81,7 @@ export function createMainThread(options: MainThreadOptions): MainThread {
     const outcome = await cluster.perform(effect)
     if (outcome.done) return
     metrics.updateErrors.inc()
+    // A refusal by RBAC, admission or a schema is logged by the cluster's client.
     if (!isRefusal(outcome)) lasting.error('write failed', { effect: effect.do, reason: outcome.why, error: outcome.message })
   }
   const reportFaults = standingFaults<ObjectFault>(({ fault, where, message }) =>
@@ -85,6 +89,7 @@ export function createMainThread(options: MainThreadOptions): MainThread {
   )
   const nodeReport = new NodeReport(node, perform)
   const config = createConfigInForce({ node, facts: cluster.facts, bgp: hasBgp, log, metrics, nodeReport })
+  // The keeper supplies the configuration's objects. If a whole kind vanishes, as with a deleted CRD, it keeps the last ones.
   const keeper = createConfigKeeper(cluster, clock, () => reconcile([{ kind: 'config' }]))
 
   /** Lists the kinds whose watch is out of date. Forbidden BGP kinds are left out, so that missing RBAC for BGP does not stop layer 2. */
@@ -125,9 +130,11 @@ export function createMainThread(options: MainThreadOptions): MainThread {
   const announcers = bgp === undefined ? [l2] : [l2, bgp]
   const reportLostNodes = options.reportsLostNodes ? createLostNodesReporter(options, nodeReport) : undefined
 
+  /** Handles changes of the cluster. If `changes` is undefined, everything may have changed. */
   const reconcile = (changes: readonly Change[] | undefined) => {
     metrics.updates.inc(changes?.length ?? 1)
     proxy.update(changes && changedServices(changes))
+    // `look` comes first, because it also updates `keeper.now`.
     const hasNewObjects = keeper.look(changes) || changes === undefined
     const isConfigNew = hasNewObjects || (hasChangeOf(changes, 'node') && config.hasOtherLabels(keeper.now.objects))
     const verdict = isConfigNew ? config.take(keeper.now.objects) : undefined
@@ -162,6 +169,7 @@ export function createMainThread(options: MainThreadOptions): MainThread {
     serve(secret, former) {
       isSynced = true
       if (former !== undefined) {
+        // If the L2Advertisements are gone by now, the former ones stay in use: former-config.ts has waited out a deliberate deletion.
         keeper.begin(hasBgp ? former : { ...former, bgp: undefined }, ['L2Advertisement'])
         config.take(former)
         for (const announcer of announcers) announcer.pass(undefined, true)

@@ -20,12 +20,13 @@ export interface BgpSource {
 
 export interface SpeakerMetrics extends CommonMetrics {
   /** Sets the function that lists, at each scrape, the addresses that this node answers for. */
-  announced(now: () => Iterable<AnsweredFor>): void
+  announced(read: () => Iterable<AnsweredFor>): void
+  /** Sets where the BGP series are read from at each scrape. */
   bgp(source: BgpSource): void
   dropped(byReason: ReadonlyMap<string, number>): void
   members(count: number): void
   /** Sets the function that tells how many speakers should be gossip members, going by their pods and `--join`. */
-  membersExpected(now: () => number): void
+  membersExpected(read: () => number): void
   /** Counts a frame in which another machine claims an address that this node answers for. */
   foreign(): void
   /** Sets the number of this node's addresses for which another machine answers now. */
@@ -35,10 +36,11 @@ export interface SpeakerMetrics extends CommonMetrics {
   /** Counts a verdict on another node's heartbeats. `silentMs` is how long that node was silent. */
   verdict(verdict: 'lost' | 'back' | 'paused', silentMs: number): void
   /** Sets the function that lists, at each scrape, the nodes whose heartbeats were lost lately. */
-  losses(now: () => readonly NodeLosses[]): void
+  losses(read: () => readonly NodeLosses[]): void
   /** Counts a move of an address to or from this node. After a failover, `silentMs` is the time since the lost owner's last heartbeat. */
   moved(because: string, silentMs: number | undefined): void
   nodeHealth(health: NodeHealth | undefined): void
+  /** Takes the worker's report of each second. */
   take(counters: Counters): void
 }
 
@@ -170,24 +172,25 @@ export function speakerMetrics(version: string, node: string): SpeakerMetrics {
       verdicts.inc({ verdict })
       if (verdict === 'lost') detection.observe(silentMs / 1_000)
     },
-    losses: (now) => seriesOf(losses, () => now().map(({ node: member, count }) => ({ labels: { member }, value: count }))),
+    losses: (read) => seriesOf(losses, () => read().map(({ node: member, count }) => ({ labels: { member }, value: count }))),
     moved(because, silentMs) {
       moves.inc({ reason: because })
       if (silentMs !== undefined && Number.isFinite(silentMs)) takeover.observe(silentMs / 1_000)
     },
-    announced(now) {
-      announced = now
+    announced(read) {
+      announced = read
     },
     nodeHealth(health) {
       unhealthy.reset()
       if (health !== undefined) unhealthy.set({ node, ...health }, 1)
     },
     members: (count) => members.set(count),
-    membersExpected: (now) => seriesOf(expected, () => [{ labels: {}, value: now() }]),
+    membersExpected: (read) => seriesOf(expected, () => [{ labels: {}, value: read() }]),
     conflicts: (count) => conflicts.set(count),
     foreign: () => foreign.inc(),
     announcementIgnored: () => ignored.inc(),
     take(counters) {
+      // Only answered requests are counted, so MetalLB's two metrics have the same values.
       received(counters.answered, counters.gone)
       sent(counters.answered, counters.gone)
       gratuitous(counters.gratuitous, counters.gone)

@@ -18,12 +18,14 @@ export class NodeReport {
     this.#state = { do: 'write-configuration-state', name: `speaker-${node}`, result: 'Valid', errors: [], warnings: [] }
   }
 
+  /** Merges the fields into the state and writes it, even if nothing has changed. */
   write(fields: Fields = {}): Promise<void> {
     const errors = [...(this.#configErrors ?? []), ...this.#secretFaults]
     this.#state = { ...this.#state, ...fields, result: errors.length > 0 ? 'Invalid' : 'Valid', errors }
     return this.#perform(this.#state)
   }
 
+  /** Sets the result of validating the configuration, and writes. */
   setVerdict(errors: readonly string[], warnings: readonly string[]): void {
     this.#configErrors = errors
     this.#state = { ...this.#state, warnings }
@@ -37,6 +39,7 @@ export class NodeReport {
     if (this.#configErrors !== undefined) void this.write()
   }
 
+  /** Sets what the node waits for, or its health, and writes if that has changed. `health` is compared by identity. */
   setNodeState(fields: Pick<WriteConfigurationState, 'wait' | 'health'>): void {
     const next = { ...this.#state, ...fields }
     if (next.wait === this.#state.wait && next.health === this.#state.health) return

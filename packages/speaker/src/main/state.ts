@@ -1,5 +1,9 @@
 /**
  * Builds the bodies of `/state` and `/explain` (the types are in core's announce/speaker-state.ts) on request. Long lists are truncated.
+ *
+ * `observed` has the worker's reports. A decision (l2/decider.ts) has a Service's candidate nodes, or, with the field `why`, the reason why
+ * it is not announced. `counting` links are the interfaces that may announce, and a link owner is the node that is elected for an address
+ * on one of them.
  */
 import {
   type AddressState,
@@ -27,9 +31,10 @@ const MAX_LINKS = 200
 export interface StateOptions {
   readonly node: string
   readonly version: string
-  /** Whether gossip is on. If it is off, every candidate counts as alive. */
+  /** Whether gossip is on. If it is off, these pages show every candidate as alive. */
   readonly gossip: boolean
   readonly observed: Observed
+  /** Returns the reasons why the speaker is not ready. */
   readonly missing: () => readonly string[]
   readonly decisions: () => ReadonlyMap<ServiceKey, AnnouncementDecision>
   /** Returns why no node answers for a Service with this decision, or undefined if a node does. */

@@ -1,7 +1,8 @@
 import type { Clock } from '@clarion/program'
 
 /**
- * The number of entries in one message. 10,000 would block the worker for a third of a second, and others would count this node as dead.
+ * The default number of entries in one message. A message with 10,000 would block the worker for a third of a second, and others would
+ * count this node as dead.
  */
 export const PIECE = 50
 const PAUSE_MS = 2
@@ -16,6 +17,7 @@ export class TableSender<Delta> {
   readonly #pieceSize: number
   #unsent: readonly Delta[] = []
   #isPausing = false
+  /** The callbacks of `whenSent`. */
   #waiting: readonly (() => void)[] = []
 
   constructor(send: (deltas: readonly Delta[], isLast: boolean) => void, clock: Clock, pieceSize = PIECE) {
@@ -24,6 +26,7 @@ export class TableSender<Delta> {
     this.#pieceSize = pieceSize
   }
 
+  /** Queues deltas, and sends the first piece at once unless earlier ones are still waiting. An empty list then still causes a message. */
   add(deltas: readonly Delta[]): void {
     this.#unsent = [...this.#unsent, ...deltas]
     if (!this.#isPausing) this.#next()

@@ -29,6 +29,7 @@ export function watchWorkerLiveness(clock: Clock, log: Log): WorkerLiveness {
     const isOnTime = clock.now() - checkedAt <= CHECK_EVERY_MS + MAX_LATE_MS
     if (!wasHeard && isOnTime) {
       silentMs += CHECK_EVERY_MS
+      // This logs once. It needs MAX_SILENT_MS to be a multiple of CHECK_EVERY_MS.
       if (silentMs === MAX_SILENT_MS)
         log.error('fast worker hangs: the liveness probe fails', { reason: 'WorkerSilent', silentMs })
     }

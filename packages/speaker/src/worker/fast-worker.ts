@@ -30,6 +30,7 @@ export interface WorkerDeps extends Layer2Deps {
 
 export interface FastWorker {
   handle(message: ToWorker | ToBgpWorker): void
+  /** Returns the names of the gossip members, or an empty list if gossip is off. */
   members(): readonly string[]
   /** Returns the addresses that this node answers for, each with its interfaces. */
   answering(): ReadonlyMap<Ip, readonly string[]>
@@ -50,6 +51,7 @@ export function startFastWorker(options: WorkerOptions, deps: WorkerDeps): FastW
   const { clock, random, signal } = deps
   const limit = createLimit(REPORTS_AT_ONCE, REPORTS_PER_SECOND)
   const report: WorkerDeps['report'] = (message) => {
+    // Layer 2 evaluates the node's health, and BGP learns it here: an unhealthy node makes its routes less preferred.
     if (message.type === 'health') bgp.setLowered(message.health?.effect === 'RanksLast')
     const limitKey = rateLimitKey(message)
     if (limitKey === undefined || limit(limitKey, clock.now()) !== undefined) deps.report(message)

@@ -1,6 +1,10 @@
 /**
- * The main thread's half of BGP. It sends this node's routes and peers to the worker, and turns the worker's reports into logs, metrics
- * and statuses. The worker gets no message until a peer may be dialled, so that it does not load its BGP code in vain.
+ * The main thread's half of BGP. It sends this node's routes and peers to the worker, and turns the worker's reports into logs, metrics and
+ * statuses. The worker gets no message until a peer may be dialled, so that it does not load its BGP code in vain.
+ *
+ * announcer.ts describes the public methods and their order. To "dial" a peer is to connect to it. A dormant peer dates from before an
+ * upgrade, and must not be dialled yet (dormancy.ts). A "lowered" route has worse attributes, so that routers prefer other nodes. "Kept"
+ * peers and routes come from facts.json, which the previous speaker saved.
  */
 import { isDeepStrictEqual } from 'node:util'
 import type { Change } from '@clarion/cluster'
@@ -51,16 +55,19 @@ export class BgpAnnouncer implements Announcer<Pick<KeptFacts, 'bgp'>, FromBgpWo
   /** In the phase `restarting` the speaker is stopping too, but routers keep its routes for the next speaker (graceful restart). */
   #phase: 'starting' | 'serving' | 'leaving' | 'restarting' = 'starting'
   #gossipKey: Uint8Array | undefined
-  /** The last known state of this node. */
+  /** This node as routing sees it: its last known state, with a new NetworkUnavailable hidden for a while (network-restart.ts). */
   #self: NodeView | undefined
   /** The configuration with which all Services were last routed. Its peers are reduced to those of this node that are not dormant. */
   #config: Configuration | undefined
+  /** The BGPPeers that select this node, dialled or not. */
   #peers: readonly NodePeer[] = []
+  /** The peers as of the last report, so that only changes are logged. */
   #loggedPeers = this.#peers
   /** The peers from facts.json. They are dialled until the cluster's BGP objects have been read. */
   #keptPeers: readonly ResolvedPeer[] = []
   /** The peers that were last handed to the worker. */
   #running: readonly ResolvedPeer[] = []
+  /** The worker's last report: its sessions, and below them the default-gateway peers that it cannot dial fully. */
   #statuses: readonly PeerStatus[] = []
   #undialled: readonly Undialled[] = []
   /** When each present session was established, in milliseconds since the epoch. */
@@ -163,18 +170,21 @@ export class BgpAnnouncer implements Announcer<Pick<KeptFacts, 'bgp'>, FromBgpWo
   }
 
   missing(): readonly string[] {
-    const written = this.#options.cluster.facts.config.bgp
-    if (this.#wasReady || written === undefined) return []
-    const isAnyAwake = () => written.peers.some((peer) => asksToTakeOver(peer) || this.#dormancy.of(peer.name) !== 'PeerDormant')
+    const bgpObjects = this.#options.cluster.facts.config.bgp
+    if (this.#wasReady || bgpObjects === undefined) return []
+    const isAnyAwake = () =>
+      bgpObjects.peers.some((peer) => asksToTakeOver(peer) || this.#dormancy.of(peer.name) !== 'PeerDormant')
     if (this.#host.isBgpRefused() && isAnyAwake()) return ['BGPConfigRefused']
     if (this.#routes.byService.size === 0) return []
     const isOffered = (peer: string) => this.#routes.byService.values().some(({ peers }) => peers.includes(peer))
-    // One peer must have got its routes, or be held for long by the session of another daemon, which waiting would not end.
+    // One peer must have got its routes. A peer also counts if another daemon on this node has long had a session with it
+    // (`isLasting`), because waiting would not end that.
     const isSettled = ({ name, endOfRibSent, routesSent, down }: PeerStatus) =>
       (endOfRibSent && routesSent > 0) || (down?.isLasting && isOffered(name))
     return this.#statuses.some(isSettled) ? [] : ['NoBGPSession']
   }
 
+  /** What BGP waits for, as the ConfigurationState shows it. */
   get wait(): SpeakerWait | undefined {
     return this.#networkRestart.wait
   }
@@ -211,8 +221,8 @@ export class BgpAnnouncer implements Announcer<Pick<KeptFacts, 'bgp'>, FromBgpWo
   }
 
   /**
-   * Whether changes of other nodes can affect our routes. They can only while this node is NetworkUnavailable, and leaves its routes to
-   * them.
+   * Whether changes of other nodes can affect our routes. They can only while this node is NetworkUnavailable, because it then sends only
+   * the routes that no other node could send.
    */
   #isAffectedByOtherNodes(self: NodeView, changes: readonly Change[]): boolean {
     return self.networkUnavailable && hasChangeOf(changes, 'node')
@@ -248,8 +258,10 @@ export class BgpAnnouncer implements Announcer<Pick<KeptFacts, 'bgp'>, FromBgpWo
     const hasPeers = config.bgp?.peers.length !== 0
     const waiting = this.#host.proxy.waitsFor()
     for (const key of keys) {
+      // A Service that has routes already is decided in any case, so that they can be withdrawn.
       const mayBegin = hasPeers && !waiting.has(key)
       if (!mayBegin && !this.#routes.byService.has(key)) continue
+      // If the Service's pool was deleted, the former pools and advertisements apply, with the present peers.
       const former = this.#host.configWithFormerPool(key)
       this.#routes.decide(former === undefined ? facts : { ...facts, config: withPeersOf(config, former) }, key, self)
     }
@@ -286,6 +298,7 @@ export class BgpAnnouncer implements Announcer<Pick<KeptFacts, 'bgp'>, FromBgpWo
     const hasOtherPeers = !isDeepStrictEqual(peers, this.#running)
     this.#running = peers
     if (changes.length > 0) this.#sender.add(changes)
+    // The peers follow the routes, so that a new session has all routes before it sends End-of-RIB.
     if (hasOtherPeers) this.#sender.whenSent(() => this.#options.send({ announcer: 'bgp', type: 'peers', peers }))
     if (this.#phase === 'serving' && (hasOtherPeers || changes.length > 0)) this.#host.keepSoon()
   }

@@ -20,6 +20,7 @@ export interface Dormancy {
  * Polls the list of dormant peers until it exists, and calls `changed` when the answer changes. The controller writes the list only once.
  */
 export function createDormancy(cluster: Pick<Cluster, 'dormantPeers'>, clock: Clock, changed: () => void): Dormancy {
+  // `unread`: no read has succeeded yet. `unlisted`: the controller has yet to write the list, so all peers count as dormant.
   let dormant: DormantPeers = cluster.dormantPeers === undefined ? [] : 'unread'
   let phase: 'idle' | 'reading' | 'stopped' = 'idle'
   let cancel = () => {}

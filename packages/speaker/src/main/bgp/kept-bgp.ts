@@ -63,6 +63,7 @@ export const keptBgpSchema = z.object({
   peers: z.array(peer),
   /** Default-gateway peers are stored apart, because releases up to 0.4 would drop all peers and routes if they found one in `peers`. */
   gatewayPeers: z.array(peer).optional(),
+  /** Each distinct set of attributes is stored once, with the prefixes that have it. */
   routes: z.array(z.object({ route: z.array(peerRoute).readonly(), prefixes: z.array(prefix) })),
 })
 
@@ -83,6 +84,7 @@ export function packBgp({ peers, routes }: Announced, gossipKey: Uint8Array | un
     return gossipKey === undefined ? [] : { ...open, sealedPassword: seal(password, gossipKey) }
   })
   return {
+    // This is the default, for when the groups below have no `peers`.
     peers: [],
     ...Object.groupBy(sealed, ({ at }) => ('gateway' in at ? 'gatewayPeers' : 'peers')),
     routes: Array.from(entriesByRoute, ([route, entries]) => ({ route, prefixes: entries.map(([text]) => text) })),

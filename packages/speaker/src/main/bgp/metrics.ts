@@ -75,6 +75,9 @@ const distinct = <T extends { readonly labels: object }>(series: readonly T[]): 
   ...new Map(series.map((item) => [JSON.stringify(item.labels), item])).values(),
 ]
 
+/**
+ * `port` is appended to an address: `:179` for BGP, and nothing for BFD. A peer without an address is named by its interface or IP family.
+ */
 function labelsOf({ at, vrf }: Session['view'], status: PeerStatus | undefined, port: string) {
   const address = status?.gateway ?? ('address' in at ? at.address : undefined)
   const name = 'interface' in at ? at.interface : `gateway-${familyOfPeer({ at })}`

@@ -9,6 +9,7 @@ export class NetworkRestart {
   /** The Node as it was last passed to `show`, and below it the version that `show` returned. */
   #node: NodeView | undefined
   #shown: NodeView | undefined
+  /** Cancels the timer. It is set exactly while the condition is hidden. */
   #cancel: (() => void) | undefined
 
   constructor(clock: Clock, log: Log, onOver: () => void) {
@@ -23,7 +24,8 @@ export class NetworkRestart {
 
   /**
    * Returns the Node as routing shall see it, and the same object for as long as nothing changes. The condition is hidden only if it
-   * appears while the speaker runs: a speaker that starts with it has no routes to keep.
+   * appears while the speaker runs: a speaker that starts with it has no routes to keep. This call also starts and ends the wait, so it
+   * must see each new version of the Node.
    */
   show(node: NodeView): NodeView {
     if (node === this.#node) return this.#shown ?? node

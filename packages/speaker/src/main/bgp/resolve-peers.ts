@@ -1,4 +1,9 @@
-/** Decides which peers of this node the worker dials, and gives each its password and BFD profile. */
+/**
+ * Decides which peers of this node the worker dials, and gives each its password and BFD profile.
+ *
+ * To dial a peer is to connect to it. A dormant peer dates from before an upgrade, and is not dialled until it has the take-over annotation
+ * (`takeOver`, see dormancy.ts).
+ */
 import { type BfdProfileView, type BgpPeerView, type BgpReason, passwordMessage } from '@clarion/core'
 import type { PasswordRead } from '@clarion/kinds'
 import type { ResolvedPeer } from '../../bgp-protocol.ts'
@@ -54,6 +59,7 @@ export function describeSecretFaults(
     const read = passwords?.get(passwordSecret)
     if (read === undefined) return passwordMessage(name, namespace, passwordSecret, 'missing')
     if ('password' in read || read.fault === 'SecretNotRead') return []
+    // `lacks` says what is wrong with a Secret that was read. Otherwise the speaker lacks the right to read it.
     return passwordMessage(name, namespace, passwordSecret, 'lacks' in read ? read.lacks : 'right')
   })
 }

@@ -28,6 +28,7 @@ export interface ServiceReports {
 export function createServiceReports({ node, facts, routed, perform }: ServiceReportsOptions): ServiceReports {
   /** The peer names last written to each Service's ServiceBGPStatus, joined by commas. */
   const written = new Map<ServiceKey, string>()
+  // False while this node shall have no ServiceBGPStatus: it dials no peer, the cluster is too large, or the speaker stops.
   let isWriting = false
 
   const report = async (service: ServiceKey): Promise<void> => {

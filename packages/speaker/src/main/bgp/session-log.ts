@@ -21,6 +21,7 @@ export function logSessionChange(before: PeerStatus | undefined, after: PeerStat
   const info = (msg: string, fields: object) => log.info(msg, { peer, peerAddress, ...fields })
   const warn = (msg: string, fields: object) => log.warn(msg, { peer, peerAddress, ...fields })
 
+  // `down` has the reason why a session is not established, and is undefined while it is.
   const wasUp = before !== undefined && before.down === undefined
   const isUp = down === undefined
   if (isUp && !wasUp) info('BGP session established', { event: 'sessionUp', families, gracefulRestart })

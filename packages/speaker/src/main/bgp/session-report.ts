@@ -7,6 +7,7 @@ import type { NodePeer } from './resolve-peers.ts'
 export interface Session extends NodePeer {
   /** The last report of the worker about a dialled peer. */
   readonly status: PeerStatus | undefined
+  /** In milliseconds since the epoch. */
   readonly establishedAt: number | undefined
 }
 
@@ -39,12 +40,16 @@ export function describePeer(
     reason: worst.reason,
     families: [...new Set(up.flatMap(({ families }) => families))].sort(),
     gateways,
+    // `all` and `gateways` have the same order, because each session of a default-gateway peer has a gateway.
     detail: all.flatMap(({ detail }, i) => (detail === '' ? [] : `${gateways[i]}: ${detail}`)).join('; '),
     since: up.length > 0 ? Math.min(...up.flatMap(({ since }) => since ?? [])) : undefined,
   }
 }
 
-/** Describes one session for the ConfigurationState. Counters and attempts are left out, so that only a real change causes a write. */
+/**
+ * Describes one session for the ConfigurationState. Counters and attempts are left out, so that only a real change causes a write. `unfit`
+ * is the reason why this node sends no routes, if there is one. `needed` has the IP families of the advertised pools.
+ */
 export function describeSession(
   { view, fault, status, establishedAt }: Session,
   unfit?: NodeUnfit,
@@ -54,7 +59,7 @@ export function describeSession(
     return describeDown(view.name, fault ?? status?.down?.reason ?? 'Connecting', status?.down?.detail)
   // An unnumbered peer offers both families by default, so an unusable family is reported only if an advertised pool needs it.
   const unusable = status.unusable.filter(({ family }) => !('interface' in view.at) || needed?.has(family))
-  const lack: BgpReason | undefined = unfit ?? unusable[0]?.reason ?? fault ?? status.bfd?.reason
+  const shortcoming: BgpReason | undefined = unfit ?? unusable[0]?.reason ?? fault ?? status.bfd?.reason
   const details = [
     ...unusable.map(({ family }) => `no ${family}`),
     ...(status.bfd === undefined ? [] : [describeBfd(status.bfd)]),
@@ -64,7 +69,7 @@ export function describeSession(
   return {
     peer: view.name,
     established: true,
-    reason: lack ?? 'Established',
+    reason: shortcoming ?? 'Established',
     families,
     detail: details.join(', '),
     since: establishedAt,

@@ -31,8 +31,9 @@ export interface NodeChecks {
 }
 
 interface WatchOptions extends Pick<AnnouncerOptions, 'node' | 'ignoreExcludeLB' | 'cluster' | 'clock' | 'send'> {
-  /** The addresses that gossip was told to bind to. */
+  /** The addresses that gossip was told to bind to. It is undefined if gossip is off. */
   readonly ownAddresses: readonly string[] | undefined
+  /** Returns the name of this host's interface that has the address. */
   readonly interfaceOf: (address: string) => string | undefined
 }
 
@@ -66,7 +67,9 @@ function findNodeInterface({ node, cluster, ownAddresses = [], interfaceOf }: Wa
 export function watchNode(checks: NodeChecks, options: WatchOptions): () => void {
   const { node, ignoreExcludeLB, cluster, clock, send } = options
   const otherFamily = checks.family === 'ipv4' ? 'ipv6' : 'ipv4'
+  // Undefined until kube-proxy has been asked once. No result is sent before that.
   let isProxyHealthy: boolean | undefined
+  // True from a boot until kube-proxy first passes its check. Until then the kernel may have no rules for Services.
   let lacksRules = checks.uptimeMs < JUST_BOOTED_MS
   let sent: CheckResults | undefined
   let isStopped = false
@@ -117,8 +120,9 @@ export function watchNode(checks: NodeChecks, options: WatchOptions): () => void
 }
 
 /**
- * Whether the speaker's watch of Services or EndpointSlices cannot reach the API server. This stands for the same check of kube-proxy,
- * which answers 200 even without the API server. A watch that only lacks a permission says nothing about kube-proxy, and does not count.
+ * Whether the speaker's watch of Services or EndpointSlices cannot reach the API server. The node's kube-proxy then probably cannot reach
+ * it either, but its health check answers 200 even so. A watch that only lacks a permission says nothing about kube-proxy, and does not
+ * count.
  */
 const isViewStale = (cluster: Cluster): boolean =>
   staleKinds(cluster).some(({ kind, why }) => (kind === 'Service' || kind === 'EndpointSlice') && why === 'Unavailable')

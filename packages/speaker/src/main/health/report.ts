@@ -1,6 +1,8 @@
 /**
  * Reports when this node becomes unhealthy or healthy again: in the log, in an Event on the Node, in a metric and in the
  * ConfigurationState.
+ *
+ * The worker evaluates the health, and main-thread.ts passes each change to `take`. A health of undefined means healthy.
  */
 import { isDeepStrictEqual } from 'node:util'
 import { describeHealth, type Effect, isBootWait, type NodeHealth } from '@clarion/core'

@@ -6,6 +6,7 @@ import type { AnnouncementDecision } from './decider.ts'
 export interface AnnouncedChange {
   readonly service: ServiceKey
   readonly before: readonly Ip[]
+  /** The addresses after the change. */
   readonly now: readonly Ip[]
 }
 
@@ -49,13 +50,14 @@ export class AnnouncedHere {
 
   holds = (ip: Ip): boolean => this.#held.has(ip)
 
-  /** Records that this node has started or stopped answering for the address. */
+  /** Records that this node has started or stopped answering for the address. `all` follows only in `takeChanges`. */
   hold(ip: Ip, isHeld: boolean): void {
     if (isHeld) this.#held.add(ip)
     else this.#held.delete(ip)
     for (const key of this.eligibleServicesAt(ip)) this.#dirty.add(key)
   }
 
+  /** Records a Service's new decision: its candidate nodes, or, with `why`, the reason why it is not announced. */
   note(decision: AnnouncementDecision): void {
     const { service } = decision
     const isCandidate = !('why' in decision) && decision.candidates.includes(this.#node)

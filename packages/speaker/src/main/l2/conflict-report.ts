@@ -1,6 +1,9 @@
 /**
  * Reports address conflicts, in which another machine answers for an address of this node. They appear in the log, the metrics, the
  * Service's Events and its ServiceL2Status, and from there in the Service's condition.
+ *
+ * The worker finds the conflicts. Their `policy` says what the node does: it only warns, stops answering (`yield`), or defends the address.
+ * `observed` must have taken a message before this file gets it.
  */
 
 import type { ClusterFacts } from '@clarion/cluster'

@@ -29,14 +29,17 @@ export interface DeciderOptions {
   readonly withoutGossip: boolean
   readonly rank: Rank
   readonly config: () => Configuration | undefined
+  /** If the pool of a Service's IPs has been deleted, returns the last configuration that contained that pool. */
   readonly configWithFormerPool: (service: ServiceKey) => Configuration | undefined
 }
 
+/** A decision with the field `why` says that the Service is not announced, and gives the reason. Any other has `candidates`. */
 export type AnnouncementDecision = Announcement | NotAnnounced
 
 export interface Pass {
+  /** The changes to send to the worker. */
   readonly deltas: readonly TableDelta[]
-  /** Services with a new decision. */
+  /** The decisions that have changed, each with the Service's previous decision. A Service can appear twice if a cordon has changed too. */
   readonly decided: readonly { readonly now: AnnouncementDecision; readonly before: AnnouncementDecision | undefined }[]
 }
 
@@ -98,11 +101,12 @@ export function createDecider(options: DeciderOptions): Decider {
       const cordonsChanged = changedNodes.some(hasOtherCordon)
       const affectsAll = changes === undefined || isConfigNew || changedNodes.some(affectsElections)
       if (affectsAll || cordonsChanged) decidedNodes = new Map(facts.nodes)
+      // `decide` fills the set again.
       if (affectsAll) usedConfigs.clear()
 
       const keys = affectsAll ? everyKey(facts, decisions) : changedServices(changes)
-      const elected = [...keys].flatMap((key) => decide(facts, key) ?? [])
-      const decided = cordonsChanged ? [...elected, ...applyCordons(facts)] : elected
+      const redecided = [...keys].flatMap((key) => decide(facts, key) ?? [])
+      const decided = cordonsChanged ? [...redecided, ...applyCordons(facts)] : redecided
       const self = facts.nodes.get(node) ?? bareNode(node)
       const deltas = table.change({ decided, decisions, self, affectsAll: affectsAll || changedNodes.includes(node) })
       return { deltas, decided }
@@ -132,6 +136,7 @@ const bareNode = (name: string): NodeView => ({
 
 function sameDecision(a: AnnouncementDecision, b: AnnouncementDecision): boolean {
   if ('why' in a || 'why' in b) return 'why' in a && 'why' in b && a.why === b.why
+  // `outOfTheRunning` lists the nodes that are no candidates, each with the reason.
   const others = b.outOfTheRunning
   return (
     a.conflict === b.conflict &&

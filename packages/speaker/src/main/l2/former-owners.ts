@@ -1,10 +1,11 @@
 /**
- * Deletes the ServiceL2Status objects of an address's former owners, because a dead node cannot delete its own. Only a takeover or the
- * loss of a gossip member causes a deletion. A node that is alive behind a partition restores its status, and then both statuses stay,
- * because both nodes answer.
+ * Deletes the ServiceL2Status objects of an address's former owners, because a dead node cannot delete its own. Only a takeover or the loss
+ * of a gossip member causes a deletion. A node that is alive behind a partition restores its status, and then both statuses stay, because
+ * both nodes answer.
  *
- * A node that is cut off from the LAN takes all addresses "blind", while their real owners go on serving. So the clean-up for an address
- * waits until clients are known to reach this node on its link, and is dropped if this node has given the address back by then.
+ * A node that is cut off from the LAN takes all addresses because it hears no other node, while their real owners go on serving. So the
+ * clean-up for an address waits until clients are known to reach this node on its link, and is dropped if this node has given the address
+ * back by then.
  */
 import type { Effect, ServiceKey } from '@clarion/core'
 import type { Ip } from '@clarion/inet'
@@ -20,6 +21,7 @@ export interface FormerOwnersOptions {
   readonly servicesAt: (address: Ip) => Iterable<ServiceKey>
   /** Returns the nodes that have a speaker pod, but show no sign of life. Such a node may have died before this speaker started. */
   readonly absentNodes: () => readonly string[]
+  /** Returns the interfaces on which this node answers for the address. */
   readonly interfaces: (address: Ip) => readonly string[]
   /** Whether there are at least two other speakers, and gossip reaches none. Without heartbeats, that is the only sign of being cut off. */
   readonly isAlone: () => boolean
@@ -28,7 +30,7 @@ export interface FormerOwnersOptions {
 
 export class FormerOwners {
   readonly #options: FormerOwnersOptions
-  /** The addresses to clean up after, each with the nodes that are known to have had it. */
+  /** The addresses to clean up after, each with the nodes that are known to have had it. `at` is the earliest time for the clean-up. */
   readonly #due = new Map<Ip, { readonly nodes: ReadonlySet<string>; readonly at: number }>()
 
   constructor(options: FormerOwnersOptions) {
@@ -36,8 +38,8 @@ export class FormerOwners {
   }
 
   /**
-   * Schedules the clean-up after this node has taken an address. A stand-in causes none, because clients still use the absent speaker's
-   * node. A node that still answers on another link does not count as a former owner.
+   * Schedules the clean-up after this node has taken an address. A stand-in, which answers with the MAC of a node whose speaker is absent,
+   * causes none, because clients still use that node. A node that still answers on another link does not count as a former owner.
    */
   noteTakeover({ address, owner, before, member, standsInFor, linkOwners }: OwnerChange): void {
     if (standsInFor !== undefined) return
@@ -48,6 +50,7 @@ export class FormerOwners {
     )
   }
 
+  /** Schedules a clean-up, or adds nodes to the scheduled one. An empty list is useful too, because `absentNodes` are added later. */
   note(address: Ip, nodes: readonly string[]): void {
     const { nodes: known = [], at = this.#options.clock.now() + GATHER_MS } = this.#due.get(address) ?? {}
     this.#due.set(address, { nodes: new Set([...known, ...nodes]), at })
@@ -60,6 +63,7 @@ export class FormerOwners {
   /** Performs the clean-ups that are due, as one effect however many nodes are absent. It runs with the worker's counters, every second. */
   deleteDue({ heardNodes = [], interfacesReachingClients }: Pick<Counters, 'heardNodes' | 'interfacesReachingClients'>): void {
     const { clock, servicesAt, interfaces, isAlone, absentNodes, perform } = this.#options
+    // `interfacesReachingClients` is undefined if heartbeats are off.
     const reachesClients = (address: Ip): boolean =>
       interfacesReachingClients === undefined
         ? !isAlone()

@@ -1,6 +1,10 @@
 /**
  * The main thread's half of layer 2. It sends the candidate nodes of each address and the gossip peers to the worker, and turns the
  * worker's reports into logs, metrics, Events and statuses.
+ *
+ * announcer.ts describes the methods and their order. The "table" is that list of candidates, which decider.ts computes. The worker elects
+ * the owners. "Kept" facts come from facts.json, which the previous speaker saved. A link owner is the node that answers for an address on
+ * one LAN.
  */
 import { isDeepStrictEqual } from 'node:util'
 import { type Change, staleKinds } from '@clarion/cluster'
@@ -30,6 +34,7 @@ export interface L2Options extends AnnouncerOptions {
   /** The addresses of other speakers that `--join` lists. */
   readonly join: readonly string[]
   readonly rank: Rank
+  /** True if other nodes shall answer with this node's MAC while its speaker is replaced (`--stand-in-during-updates`). */
   readonly standsIn?: boolean | undefined
   /** The state that the worker has reported. The announcer updates it with each message before it does anything else. */
   readonly observed: Observed
@@ -60,6 +65,8 @@ export function createL2Announcer(options: L2Options, host: AnnouncerHost, nodeR
   const { config, configWithFormerPool, perform } = host
   const withoutGossip = ownAddresses === undefined
   const decider = createDecider({ node, lbClass, ignoreExcludeLB, withoutGossip, rank, config, configWithFormerPool })
+  // `serves`: `serve` has been called. `links`: the number of interfaces that may announce. `joined`: the worker has joined gossip.
+  // `hasPod`: this node has a speaker pod that is not terminating. `otherKey`: the addresses of speakers with another gossip key.
   const state = { serves: false, links: 0, joined: false, hasPod: false, otherKey: [] as readonly string[] }
 
   const here = new AnnouncedHere(node)
@@ -80,6 +87,7 @@ export function createL2Announcer(options: L2Options, host: AnnouncerHost, nodeR
     ...deps,
     statuses,
     interfaces: observed.interfaces,
+    // Gossip has only this speaker, although at least two others have pods.
     isAlone: () => observed.members()?.length === 1 && facts.speakers.size > 2,
     absentNodes() {
       if (withoutGossip) return [] // Without gossip, a node whose heartbeats are not heard may be alive on another LAN.
@@ -88,6 +96,7 @@ export function createL2Announcer(options: L2Options, host: AnnouncerHost, nodeR
     },
   })
 
+  // The revision that the worker was last sent. Only the last piece of a change has one, because the table is incomplete before.
   let revision: bigint | undefined
   const table = new TableSender<TableDelta>((deltas, isLast) => {
     if (isLast) revision = cluster.revision?.()

@@ -1,4 +1,7 @@
-/** Counts how often other nodes were lost lately. A node that is lost again and again stalls, or has a loose cable, and the operator must know. */
+/**
+ * Counts how many times the heartbeats of other nodes have stopped lately without notice. If that happens again and again, the node stalls
+ * or has a loose cable, and the operator must know.
+ */
 import { LOSSES_WITHIN_MS, type NodeLosses } from '@clarion/core'
 
 /** Limits the memory for losses, because node names come from the network, and a flapping cable causes a loss every second. */

@@ -1,4 +1,8 @@
-/** The main thread's copy of the worker's state, built from the worker's reports. Statuses, metrics and pages such as `/state` read it. */
+/**
+ * The main thread's copy of the worker's state, built from the worker's reports. Statuses, metrics and pages such as `/state` read it.
+ *
+ * protocol.ts explains the reports and their fields. This copy lags behind the worker, by up to a second for what comes with the counters.
+ */
 import type { NodeHealth, NodeLosses, SlowInterface } from '@clarion/core'
 import type { Ip } from '@clarion/inet'
 import type { IgnoredRequest } from '@clarion/l2'
@@ -20,15 +24,20 @@ export interface Observed {
   onFormerKey(): readonly string[]
   /** Returns the other nodes whose heartbeats arrive, or undefined if this speaker has heartbeats turned off. */
   heardNodes(): readonly string[] | undefined
+  /** Returns the live gossip members in one of our subnets whose heartbeats do not arrive. */
   unheard(): readonly UnheardMember[]
+  /** Returns the interfaces on which heartbeats have a longer interval than the profile's. */
   slowInterfaces(): readonly SlowInterface[]
+  /** Returns the addresses from which the router answers no ARP or NDP request. */
   ignoredRequests(): readonly IgnoredRequest[]
+  /** Returns how many times the heartbeats of each other node have stopped lately. */
   losses(): readonly NodeLosses[]
   links(): Links
+  /** Returns what is wrong with this node, or undefined if it is healthy. */
   health(): NodeHealth | undefined
   /** Returns the last report about each address that has an owner. */
   owners(): Iterable<Owned>
-  /** The last report about an address. */
+  /** Returns the last report about an address. If the address has lost its owner lately, that is a report whose `owner` is undefined. */
   owner(address: Ip): Owned | undefined
   /** Returns the reason for the address's last move and the node that it involved, such as `MemberLost n1`. */
   lastMove(address: Ip): string | undefined
@@ -47,6 +56,7 @@ const MAX_LOST = 200
 
 export function createObserved(wallNow: () => number): Observed {
   const owners = new Map<Ip, Owned>()
+  // The addresses that have lost their owner, the oldest first.
   const lost = new Map<Ip, Owned>()
   const conflicts = new Map<Ip, Conflict>()
   let members: readonly string[] | undefined

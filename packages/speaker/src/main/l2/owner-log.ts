@@ -1,4 +1,10 @@
-/** The log lines about changes of an address's owner. */
+/**
+ * The log lines about changes of an address's owner.
+ *
+ * reporter.ts chooses the line. A gain or loss means that this node starts or stops answering. A stand-in answers with the MAC of a node
+ * whose speaker is absent. In a change, `silent` is the reason why this node cannot answer although it is the owner. A decision with `why`
+ * says that the Service is not announced at all.
+ */
 import type { Log } from '@clarion/program'
 import type { OwnerChange } from '../../protocol.ts'
 import type { AnnouncementDecision } from './decider.ts'
@@ -47,6 +53,7 @@ function whyWithdrawn(node: string, decision: AnnouncementDecision | undefined, 
 
 function listOthers(self: string, decision: AnnouncementDecision | undefined): readonly object[] {
   if (decision === undefined || 'why' in decision) return []
-  const running = decision.candidates.filter((node) => node !== self).map((node) => ({ node, why: 'NotOwner' }))
-  return [...running, ...decision.outOfTheRunning]
+  // `outOfTheRunning` has the nodes that are no candidates, each with its own reason.
+  const otherCandidates = decision.candidates.filter((node) => node !== self).map((node) => ({ node, why: 'NotOwner' }))
+  return [...otherCandidates, ...decision.outOfTheRunning]
 }

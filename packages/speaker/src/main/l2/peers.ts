@@ -25,11 +25,12 @@ export function peersOf(
   const all = [...pods]
   const own = all.find((pod) => pod.node === node && pod.state !== 'terminating')?.ip
   const others = all.filter((pod) => pod.node !== node)
-  const joined = configured
+  const configuredOthers = configured
     .map((address) => parseIp(address) ?? address)
     .filter((address) => address !== own && !ownAddresses.includes(address))
-  const speakers = new Set<string>([...others.map(({ ip }) => ip), ...joined])
+  const speakers = new Set<string>([...others.map(({ ip }) => ip), ...configuredOthers])
   const former = others.flatMap((pod) => (pod.formerIp === undefined ? [] : [[pod.formerIp, pod.node] as const]))
+  // Present addresses come last, so that they win if a former address now belongs to another node.
   const nodes = new Map<string, string>([...former, ...others.map((pod) => [pod.ip, pod.node] as const)])
   return { addresses: [...new Set([...speakers, ...nodes.keys()])].sort(), nodes, count: speakers.size, own }
 }

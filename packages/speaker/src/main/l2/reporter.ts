@@ -1,4 +1,9 @@
-/** Follows which Services this node announces, and passes the worker's reports on to the log, the metrics, events and statuses. */
+/**
+ * Follows which Services this node announces, and passes the worker's reports on to the log, the metrics, events and statuses.
+ *
+ * The worker first reports the owner of an address (`owners`), and a moment later the interfaces on which this node answers (`answering`).
+ * A stand-in answers with the MAC of a node whose speaker is absent. A link owner is the node that is elected for an address on one LAN.
+ */
 import type { ClusterFacts } from '@clarion/cluster'
 import type { ServiceKey } from '@clarion/core'
 import type { Ip } from '@clarion/inet'
@@ -15,6 +20,7 @@ import { createWorkerLog } from './worker-log.ts'
 interface ReporterOptions extends Pick<AnnouncerOptions, 'node' | 'log' | 'metrics'>, Omit<FormerOwnersOptions, 'servicesAt'> {
   readonly facts: ClusterFacts
   readonly decisions: () => ReadonlyMap<ServiceKey, AnnouncementDecision>
+  /** The addresses that this node answers for, and their Services. This class keeps it up to date. */
   readonly here: AnnouncedHere
   readonly statuses: Pick<Statuses, 'review'>
 }
@@ -23,6 +29,7 @@ export class Reporter {
   readonly #options: ReporterOptions
   readonly #logWorker: (message: FromWorker) => void
   readonly #formerOwners: FormerOwners
+  /** The addresses for which this node is a stand-in. */
   readonly #standingIn = new Set<Ip>()
   /** The status of these Services waits until the worker reports the links that answer. */
   readonly #awaitingLinks = new Set<ServiceKey>()
@@ -44,6 +51,7 @@ export class Reporter {
     }
     if (message.type === 'answering') this.#reviewLinks(message.addresses.keys())
     if (message.type === 'counters') this.#formerOwners.deleteDue(message.counters)
+    // The lost node may have left statuses for any Service that this node announces.
     if (message.type === 'member' && message.change === 'lost')
       for (const address of [...this.#options.here.all.values()].flat()) this.#formerOwners.note(address, [])
     if (message.type === 'interface-missing') this.#warnOfMissingInterface(message)
@@ -66,6 +74,7 @@ export class Reporter {
   #changeOwner(change: OwnerChange): void {
     const { node, log, metrics, decisions, here, statuses } = this.#options
     const { address, standsInFor } = change
+    // `silent` is set if this node is the owner but cannot answer.
     const answers = change.owner === node && change.silent === undefined
     const wasStandingIn = this.#standingIn.delete(address)
     const endsStandIn = wasStandingIn && standsInFor === undefined

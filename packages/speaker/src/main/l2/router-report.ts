@@ -1,7 +1,7 @@
 /**
- * Reports addresses from which the router answers no ARP or NDP request, although it answers the node itself. Each is reported once, in
- * the log and in an Event of the Service. Clients in the nodes' subnet may still be served, so this changes neither the owner nor the
- * condition `Announced`.
+ * Reports each Service IP for which the router ignores ARP or NDP requests that have this IP as their sender, although it answers requests
+ * from the node's own IP. Each is reported once while it lasts, in the log and in an Event of the Service. Clients in the nodes' subnet may
+ * still be served, so this changes neither the owner nor the condition `Announced`.
  */
 import type { ClusterFacts } from '@clarion/cluster'
 import { type Effect, ROUTER_REMEDY, type ServiceKey } from '@clarion/core'

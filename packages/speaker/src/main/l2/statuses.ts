@@ -31,7 +31,9 @@ export interface Statuses {
 
 export function createStatuses(options: StatusesOptions): Statuses {
   const { node, clock, facts, here, observed, unanswered, nodeReport, perform } = options
+  // For each Service with a ServiceL2Status of this node, a fingerprint of what was last written.
   const written = new Map<ServiceKey, string>()
+  // The reasons for the ConfigurationState, by Service.
   const reasons = new Map<ServiceKey, string>()
   let cancelReasons: (() => void) | undefined
 

@@ -1,6 +1,10 @@
 /**
- * Finds the Services that no node answers for, and the reason. Only one speaker reports each Service: the owner, which alone knows why it
- * is silent, or, if there is no owner, the gossip member that comes first by the election's hash.
+ * Finds the Services that no node answers for, and the reason. As a rule one speaker reports each Service: the owner, which alone knows why
+ * it is silent, or, if there is no owner, the gossip member that comes first by the election's hash. A node that has the IP on an interface
+ * reports it too (`whyLeftToKernel`).
+ *
+ * A decision (decider.ts) has the Service's candidate nodes, or, with the field `why`, the reason why it is not announced. `observed` has
+ * the worker's reports, and statuses.ts writes the results.
  */
 
 import type { ClusterFacts } from '@clarion/cluster'
@@ -92,7 +96,10 @@ export function createUnanswered(options: UnansweredOptions): UnansweredServices
         ? [...(observed.members() ?? []), ...(observed.heardNodes() ?? [])]
         : [node, ...Array.from(facts.speakers.values(), (speaker) => speaker.node)],
     )
-  /** Returns the owner that the worker has reported, or else the first living candidate, which must then say why it does not answer. */
+  /**
+   * Returns the owner that the worker has reported, or else the first living candidate, which must then say why it does not answer. Returns
+   * undefined if the Service is not announced, or has no living candidate.
+   */
   const ownerOf = (decision: AnnouncementDecision, alive: ReadonlySet<string>) => {
     if ('why' in decision) return undefined
     const [reportedOwner] = decision.ips.flatMap((ip) => observed.owner(ip)?.owner ?? [])
@@ -130,7 +137,10 @@ export function createUnanswered(options: UnansweredOptions): UnansweredServices
     return node === first || whyLeftToKernel(decision) !== undefined
   }
 
-  /** Reports each reason that the previous check found too, and schedules another check for new ones. Returns all that it finds. */
+  /**
+   * Reports each reason that the previous check found too, and schedules another check for new ones. Returns the reasons found, at most
+   * MAX_UNANSWERED.
+   */
   const reportLastingReasons = (): ReadonlyMap<ServiceKey, string> => {
     const found = new Map<ServiceKey, string>()
     for (const [service, decision] of decisions()) {

@@ -7,6 +7,7 @@ type WorkerLogOptions = Pick<AnnouncerOptions, 'clock' | 'log' | 'metrics'>
 
 /** Returns a function that turns the worker's messages into log lines and metrics. */
 export function createWorkerLog({ clock, log, metrics }: WorkerLogOptions): (message: FromWorker) => void {
+  // This log does not repeat a line for as long as its fault lasts.
   const lasting = lastingLog(log, clock)
   const linkLines = createLimit(LINK_LINES, 1 / 60)
   let lastUnheard = ''

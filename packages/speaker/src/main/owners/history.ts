@@ -1,5 +1,7 @@
 /**
  * Remembers the latest moves of addresses and the lost nodes, for `/owners`. It is built from the worker's reports, and lost in a restart.
+ *
+ * A link owner is the node that answers for an address on one LAN. A stand-in answers with the MAC of a node whose speaker is absent.
  */
 import type { Ip } from '@clarion/inet'
 import type { Because, FromWorker, OwnerChange } from '../../protocol.ts'
@@ -43,9 +45,13 @@ export interface KeptMove {
 export class History {
   readonly #node: string
   readonly #wallNow: () => number
+  /** The oldest move comes first. */
   readonly #moves: KeptMove[] = []
   readonly #lost = new Map<string, number>()
-  /** The last owners of addresses that have none now, the oldest first. */
+  /**
+   * The last owners of addresses that have none now, the oldest first. `#forgetVacated` relies on that order, so an address is deleted
+   * before it is set again.
+   */
   readonly #vacated = new Map<Ip, Pick<KeptMove, 'service' | 'from' | 'at'>>()
   /**
    * For each address with a stand-in, the node whose speaker is absent. That node still gets the traffic, so it counts as the owner here.
@@ -81,6 +87,7 @@ export class History {
       this.#setLost(message.name, message.change === 'lost')
     } else if (message.type === 'verdict') {
       const { node, verdict, heardNodes } = message
+      // Once gossip no longer has the node, its message has settled whether the node left or was lost.
       const hasLeft = this.#members?.includes(node) === false
       if (!hasLeft) this.#setLost(node, verdict === 'lost' && !heardNodes?.includes(node))
     } else if (message.type === 'counters') {
@@ -102,6 +109,7 @@ export class History {
     for (const [address, seenAt] of this.#appeared) if (at - seenAt >= PLACED_WITHIN_MS) this.#appeared.delete(address)
     const moves = changes.flatMap((change) => this.#noteChange(change, at) ?? [])
     for (const move of moves) this.#moves.push(move)
+    // Below the limit the count is negative, and nothing is removed.
     const dropped = this.#moves.splice(0, this.#moves.length - MAX_MOVES)
     this.#since = dropped.at(-1)?.at ?? this.#since
     return moves
@@ -122,6 +130,7 @@ export class History {
 
     const correctsFirstPlacement = change.because === 'BetterCandidate' && this.#appeared.has(address)
     if (correctsFirstPlacement) return undefined
+    // With `SpeakerBack`, a speaker takes the address from its stand-in, and the traffic has never left its node.
     if (from === undefined || from === to || change.because === 'SpeakerBack') return undefined
 
     this.#unmeasured.delete(address)

@@ -15,6 +15,7 @@ import { History, type KeptMove, MAX_MOVES } from './history.ts'
 export const MAX_CLIENTS = 16
 /** A line has at most this many addresses, and this many moves. */
 const MAX_IN_LINE = 250
+/** Changes are collected for this long before a line is sent. */
 const GATHER_MS = 50
 /** A new speaker may need this long to meet all gossip members, so it reports no list of members before. */
 const MEETING_MS = 10_000
@@ -26,13 +27,16 @@ export interface OwnersPageOptions
 
 interface Client {
   readonly lines: Readable
+  /** Whether the client wants the addresses of this owner: of any node with `?all`, and otherwise of this node. */
   readonly wantsNode: (node: string | undefined) => boolean
   /** The addresses, and below them the moves, that the client has yet to be told about. */
   readonly addresses: Set<Ip>
   readonly moves: Set<KeptMove>
   /** The last summary of the speaker that the client was sent, as JSON. */
   summary: string
+  /** True from the stream's request for more data until the next line is pushed. */
   hasRoom: boolean
+  /** True if nothing was sent for OWNERS_PING_MS. A line then goes out even without changes, to show that the speaker lives. */
   isPingDue: boolean
   cancelPing: () => void
 }
@@ -104,6 +108,9 @@ export class OwnersPage {
     client.lines.push(`${JSON.stringify({ apiVersion: STATE_VERSION, at: stamp(wallNow()), ...changes })}\n`)
   }
 
+  /**
+   * Builds the next line, and records its contents as told. `dropped` lists addresses that no longer have an owner that the client wants.
+   */
   #takeChanges(client: Client): Partial<OwnersLine> {
     const { node, observed } = this.#options
     const speaker = this.#summarize()

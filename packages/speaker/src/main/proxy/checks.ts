@@ -27,7 +27,10 @@ interface Answer {
 export function proxyChecks(nodeAddress: string | undefined, healthzPort = HEALTHZ_PORT): ProxyChecks {
   const hosts = ['127.0.0.1', '::1', ...(nodeAddress === undefined ? [] : [nodeAddress])]
   const ownFamily = nodeAddress?.includes(':') ? 'ipv6' : 'ipv4'
-  /** The host that passed the last check. Only it is asked next time, because the health port is polled for as long as the speaker runs. */
+  /**
+   * The host that passed the last check. Only that host is asked next time, to save requests, because the health port is polled for as long
+   * as the speaker runs.
+   */
   let healthyHost: string | undefined
   return {
     uptimeMs: 1_000 * uptime(),

@@ -5,9 +5,9 @@
  * Cilium's health port answers before the node forwards, so after a boot its taint counts too. The taint needs no limit, because it only
  * makes the node the last choice.
  *
- * While the node has that taint, the speaker takes no address from a living candidate, and offers its own addresses to the others. It
- * lowers its BGP routes but withholds none, because it may be the only node with a session. Each speaker decides this for itself, so the
- * order of candidates stays the same as in earlier releases.
+ * While the node has that taint, the speaker takes no address from a living candidate, and offers its own addresses to the others. It makes
+ * its BGP routes less preferred but withholds none, because it may be the only node with a session. Each speaker decides this for itself,
+ * so the order of candidates stays the same as in earlier releases.
  *
  * The waits after a boot are written to the speaker's ConfigurationState, where the controller and the CLI read them. The wait for a
  * Service's local endpoint is over before anyone could read a report, so the speaker only logs if it times out.
@@ -45,7 +45,8 @@ interface Polling {
 }
 
 /**
- * The speaker waits for the proxy only if the node's uptime is below this. Later the kernel has the rules, even while the proxy restarts.
+ * The speaker waits for the proxy only if the node's uptime is below this. On a node that has run longer, the kernel has the rules, even
+ * while the proxy restarts.
  */
 export const JUST_BOOTED_MS = 300_000
 const AFTER_BOOT: Polling = { everyMs: 250, timeoutMs: 30_000 }
@@ -65,9 +66,14 @@ export class ProxyReadiness {
   readonly #listeners: Listener[] = []
   /** The Services with `externalTrafficPolicy: Local` that have an endpoint on this node. */
   readonly #servedHere = new Set<ServiceKey>()
+  /** Has an entry for each Service that waits for the proxy, with the function that cancels the wait. */
   readonly #cancelWait = new Map<ServiceKey, () => void>()
+  /** Set while the speaker waits for the proxy after a boot. */
   #cancelBootWait: (() => void) | undefined
-  /** A taint that appears after this time is ignored, because it comes from an update of Cilium and not from the boot. */
+  /**
+   * A taint that appears after this time is ignored, because it comes from an update of Cilium and not from the boot. It is Infinity from a
+   * boot until the Node is first seen, and -Infinity without a recent boot or once the taint has been seen.
+   */
   #bootEndsAt = -Infinity
   /** True while the CNI's agent has not been ready since the boot, so that the node forwards nothing. It changes only in `update`. */
   #lacksCniAgent = false
@@ -79,6 +85,7 @@ export class ProxyReadiness {
     if (checks !== undefined && checks.uptimeMs < JUST_BOOTED_MS) this.#waitAfterBoot(checks)
   }
 
+  /** Whether the wait for the proxy after a boot is over, also by its timeout, or was not needed. Cilium's taint does not count here. */
   isReady(): boolean {
     return this.#cancelBootWait === undefined
   }

@@ -1,4 +1,9 @@
-/** The worker's half of BGP. It runs a `Peer` for each router and the BFD sessions, reports their status, and drains them on shutdown. */
+/**
+ * The worker's half of BGP. It runs a `Peer` for each router and the BFD sessions, reports their status, and drains them on shutdown.
+ *
+ * The main thread sends the peers and routes (bgp-protocol.ts). To "dial" a peer is to open a TCP connection to it. A "lowered" route is
+ * announced with worse attributes, so that routers prefer other nodes. `Ends` are the local and the remote address of a session.
+ */
 import { crc32 } from 'node:zlib'
 import { BfdSessions, type OpenUdp, sessionKey, type WantedSession } from '@clarion/bfd'
 import { type Ends, isOnLink, Peer, restartSeconds, type Transport } from '@clarion/bgp'
@@ -11,11 +16,13 @@ import type { Announcer } from '../announcer.ts'
 import { planSessions, type SessionConfig } from './plan-sessions.ts'
 import { RouteTable } from './route-table.ts'
 
+/** How often the status is checked for changed message counters. */
 const COUNTS_EVERY_MS = 1_000
 /**
  * On shutdown, routes are first lowered (made less preferred) for this long, so that routers move the traffic while the routes still work.
  */
 const LOWERED_MS = 1_000
+/** On shutdown, the pause between withdrawing the routes and ending the sessions. */
 const WITHDRAWN_MS = 200
 /** The pause between BGP's Cease and BFD's AdminDown. A router that reads them in the other order shows a BFD failure as the reason. */
 const CEASED_MS = 50
@@ -30,7 +37,8 @@ const BFD_REPLACED_WITHIN_MS = 3_000
 const LONGEST_BFD_WAIT_MS = 10_000
 /**
  * The shorter wait for BFD, if the router's old session has not been heard. A router whose old session would end within the longest wait
- * sends at least this often. Many routers start BFD only after BGP, and stay silent until then.
+ * sends BFD packets at least once in this time, if it uses the usual multiplier of 3. Many routers start BFD only after BGP, and stay
+ * silent until then.
  */
 const SILENT_BFD_WAIT_MS = LONGEST_BFD_WAIT_MS / 3
 /**
@@ -65,16 +73,20 @@ export class BgpAnnouncer implements Announcer<ToBgpWorker> {
   readonly #bfd: BfdSessions
   readonly #startedAt: number
   readonly #table = new RouteTable()
+  /** The sessions, by the keys of plan-sessions.ts. */
   readonly #running = new Map<string, Running>()
   #configs: readonly ResolvedPeer[] = []
   #links: readonly Link[] | undefined
   #phase: 'serving' | 'leaving' | 'closed' = 'serving'
+  /** True if a new speaker will follow on this node. Sessions with graceful restart then close without withdrawing their routes. */
   #hasSuccessor = false
   #undialled: readonly Undialled[] = []
+  /** The last report's sessions and undialled peers as JSON, so that an unchanged report is not sent. */
   #reported = JSON.stringify([[], []])
   #drops = new Map<string, number>()
   #cancelUpdate: (() => void) | undefined
   #cancelCounts = () => {}
+  /** Cancels the next check of the sessions that are kept without a default route. */
   #cancelEnd = () => {}
 
   constructor(options: BgpOptions, { transport, openUdp }: BgpSockets) {
@@ -193,6 +205,7 @@ export class BgpAnnouncer implements Announcer<ToBgpWorker> {
 
   /**
    * Whether to keep a session that is no longer planned. It is kept for WITHOUT_GATEWAY_MS if the only reason is a missing default route.
+   * The first call for a session starts that time.
    */
   #keepWithoutGateway(running: Running, undialled: readonly Undialled[]): boolean {
     const { clock, report } = this.#options
@@ -220,7 +233,7 @@ export class BgpAnnouncer implements Announcer<ToBgpWorker> {
   /**
    * Returns how much longer a peer shall wait for BFD before it dials. FRR ignores a new speaker's BFD until the session of the previous
    * speaker has timed out. If BGP is up again by then, FRR resets it and drops the routes. The router's own intervals can lengthen that
-   * time, so a speaker that may be restarting dials when its BFD is up.
+   * time, so a speaker that may be restarting dials when its BFD is up, or when the limit has passed. The result is then 0 or negative.
    */
   #bfdWaitMs(key: string, ends: Ends): number {
     const config = this.#running.get(key)?.config
@@ -239,6 +252,7 @@ export class BgpAnnouncer implements Announcer<ToBgpWorker> {
     }
   }
 
+  /** Updates BFD and reports the status in the next turn of the event loop, once for all changes of this turn. */
   #updateSoon(): void {
     this.#cancelUpdate ??= this.#options.clock.after(0, () => {
       this.#cancelUpdate = undefined

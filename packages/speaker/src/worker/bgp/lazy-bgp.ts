@@ -12,6 +12,7 @@ export class LazyBgp implements Announcer<ToBgpWorker> {
   readonly #options: BgpOptions
   /** The announcer, once loading has begun. All calls are chained to this one promise, so they run in the order in which they were made. */
   #announcer: Promise<BgpAnnouncer | undefined> | undefined
+  /** `#links` and `#isLowered` are remembered for the announcer, which gets them once it is loaded. */
   #links: ReadonlyMap<number, Link> | undefined
   #isLowered = false
 
@@ -45,6 +46,7 @@ export class LazyBgp implements Announcer<ToBgpWorker> {
 
   #start(): void {
     const { now, after } = this.#options.clock
+    // BGP gets a clock whose timers catch errors, so that a bug in BGP does not end the thread that also runs layer 2.
     const clock: Clock = { now, after: (ms, run) => after(ms, () => this.#guard(run)) }
     this.#announcer = this.#load({ ...this.#options, clock }).catch((error) => this.#reportFailure(error))
     this.setLowered(this.#isLowered)

@@ -11,9 +11,11 @@ export interface SessionPlan {
    * so the session.
    */
   readonly sessions: ReadonlyMap<string, SessionConfig>
+  /** The default-gateway peers of which some or all next hops get no session, with the reason. */
   readonly undialled: readonly Undialled[]
 }
 
+/** One peer gets sessions to at most this many next hops. */
 const MAX_GATEWAYS = 8
 
 export function planSessions(peers: readonly ResolvedPeer[], links: readonly Link[]): SessionPlan {
@@ -26,6 +28,7 @@ export function planSessions(peers: readonly ResolvedPeer[], links: readonly Lin
       continue
     }
     const gateways = findGateways(links, at.gateway, vrf)
+    // The gateways that no other BGPPeer names explicitly.
     const free = (gateways ?? []).filter((gateway) => !peers.some((other) => hasSession(other, peer, gateway)))
     const distinct = [...new Map(free.map((gateway) => [nameGateway(gateway), gateway]))].sort(([a], [b]) => (a < b ? -1 : 1))
     for (const [gateway, { ip, link }] of distinct.slice(0, MAX_GATEWAYS))
@@ -39,8 +42,8 @@ export function planSessions(peers: readonly ResolvedPeer[], links: readonly Lin
 const nameGateway = ({ ip, link }: Gateway): string => (isLinkLocal(ip) ? `${ip}%${link}` : ip)
 
 /**
- * Whether the first peer explicitly names this gateway of `peer`. The explicit peer then wins, because a router keeps only one session for
- * each address of a node.
+ * Whether the peer in the first argument explicitly names this gateway of `peer`. The explicit peer then wins, because a router keeps only
+ * one session for each address of a node.
  */
 function hasSession({ at, port, vrf }: ResolvedPeer, peer: ResolvedPeer, { ip, link }: Gateway): boolean {
   if (port !== peer.port) return false

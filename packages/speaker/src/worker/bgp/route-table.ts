@@ -1,5 +1,9 @@
 /**
  * The worker's copy of the routes that the main thread wants announced. It gives each peer its own view, lowered or withdrawn by `mode`.
+ *
+ * A lowered route is still announced, but with worse attributes, so that routers prefer other nodes. bgp-announcer.ts of the worker passes
+ * the main thread's messages to `apply`, and sets `mode`. This class notifies nobody: after either change, the caller must make the peers
+ * compare their routes.
  */
 import type { RouteAttributes, WantedRoutes } from '@clarion/bgp'
 import type { AttributeSet, RouteDelta } from '../../bgp-protocol.ts'
@@ -7,14 +11,21 @@ import type { AttributeSet, RouteDelta } from '../../bgp-protocol.ts'
 /** Three versions of a set of attributes, indexed by `RouteTable.mode`: unchanged, lowered once, and lowered twice. */
 type Variants = readonly AttributeSet[]
 
+/** `#shared` is cleared at this size. Stored routes keep their objects, so only some sharing is lost. */
 const MAX_SHARED_SETS = 1_000
 
 export class RouteTable {
-  /** How many steps all routes are lowered (made less preferred): one while the node is unhealthy, and one more while the speaker stops. */
+  /**
+   * How many steps all routes are lowered (made less preferred): one while the node is unhealthy, and one more while the speaker stops. The
+   * last stage of a stop is `withdrawn`, in which peers see no route.
+   */
   mode: 0 | 1 | 2 | 'withdrawn' = 0
+  /** Maps each prefix to its attributes. An AttributeSet has them for each peer that gets the route, by the peer's name. */
   readonly #routes = new Map<string, Variants>()
+  /** A cache of variants, keyed by the JSON of the unchanged set. */
   readonly #shared = new Map<string, Variants>()
 
+  /** Applies one message. A delta's `set` is an index into `sets`, or undefined to remove the prefix. */
   apply(sets: readonly AttributeSet[], deltas: readonly RouteDelta[]): void {
     const shared = sets.map((set) => this.#shareSet(set))
     for (const { prefix, set } of deltas) {
@@ -24,6 +35,10 @@ export class RouteTable {
     }
   }
 
+  /**
+   * Returns a live view for the peer of this name. `keys` lists the prefixes of all peers, and `get` gives undefined for those that this
+   * peer must not have.
+   */
   routesFor(peer: string): WantedRoutes {
     return {
       keys: () => this.#routes.keys(),
@@ -44,8 +59,9 @@ export class RouteTable {
 }
 
 /**
- * Makes a route one step less preferred. An already lowered route gets a longer AS path and a higher MED, so that traffic still leaves a
- * cordoned node while all other nodes are lowered for being unhealthy.
+ * Makes a route one step less preferred. The first step sets `lowered`, which @clarion/bgp turns into worse attributes. A route may have
+ * that flag already, as on a cordoned node, and then gets a longer AS path and a higher MED. So a cordoned node stays behind the others
+ * even if all nodes lower their routes for being unhealthy.
  */
 const lowerRoute = (route: RouteAttributes): RouteAttributes =>
   route.lowered ? { ...route, prepend: route.prepend + 1, med: route.med + 1 } : { ...route, lowered: true }

@@ -1,9 +1,12 @@
 /**
  * Finds out quickly whether this node still reaches any gossip member. A failed gossip probe leaves open which of the two nodes is at
  * fault, and gossip needs many seconds to declare all members dead. So after a failed probe the members are dialled in turn until one
- * answers. Every ack or nack counts as contact, however late, because a full queue is no fault.
+ * answers. Every ack or nack counts as contact, however late, because a congested network is no fault of this node.
  *
- *     InTouch ── a probe fails or is overdue ──▶ InDoubt ── 1.5 probe intervals ──▶ OutOfTouch     Any answer leads back, also to a probe.
+ *     InTouch ── a probe fails or is overdue ──▶ InDoubt ── 1.5 probe intervals ──▶ OutOfTouch     Any answer leads back to InTouch.
+ *
+ * To dial a member is to exchange member lists with it over TCP. A suspect is a member that has missed a probe, but is not declared dead
+ * yet. gossip.ts feeds this class, and lifecycle.ts reads `state` to tell whether this node is the one that is cut off.
  */
 import type { Clock } from '@clarion/program'
 import type { Member } from 'memberlist-ts'
@@ -56,6 +59,7 @@ export class Contact {
     this.#dialAfter(0, 0) // The dial waits for the next turn, when memberlist has marked the probed member as a suspect.
   }
 
+  /** Records an answer, and restarts the timer after which a lack of answers raises a new doubt. */
   endDoubt(): void {
     const { others, probeIntervalMs } = this.#options
     this.#doubtsSince = undefined
@@ -72,8 +76,8 @@ export class Contact {
   }
 
   /**
-   * Dials the next member, and schedules the one after. Suspects come last. Without other members the doubt ends, as the empty list says
-   * enough.
+   * Dials the next member, and schedules the one after. Suspects come last. Without other members the doubt ends, because the empty list of
+   * members already shows that this node is alone. `turn` counts the dials of this doubt.
    */
   #dial(turn: number): void {
     const { others, dial } = this.#options

@@ -19,6 +19,7 @@ const BIND_RETRY_MS = 500
 const EXCHANGES_AT_ONCE = 32
 const EXCHANGE_TRIES = 10
 const EXCHANGE_AGAIN_MS = 500
+/** The default timeout of an exchange, in which two speakers send each other their member lists over TCP. */
 const EXCHANGE_MS = 1_000
 /**
  * The timeout when Contact dials a member. An exchange takes two round trips, which last seconds behind a full queue, and a late answer
@@ -27,10 +28,12 @@ const EXCHANGE_MS = 1_000
 const CONTACT_MS = 4_000
 /** A conflict about a member's name is passed on only when it has lasted this long. */
 const CONFLICT_MS = 10_000
+/** A conflict that is not seen for this long counts as new when it is seen again. */
 const CONFLICT_FORGOTTEN_MS = 60_000
 const MAX_CONFLICTS = 100
 /** Members that still use a former gossip key after this time are reported. A member that has the new key uses it within a minute. */
 const FORMER_KEY_MS = 120_000
+/** At most this many keys wait for gossip to open. */
 const MAX_KEYS = 8
 /** New metadata is published at most once in this time, because interfaces come and go with pods. */
 const META_EVERY_MS = 5_000
@@ -59,12 +62,16 @@ export interface Gossip {
   links(all: Iterable<Pick<Link, 'name' | 'addresses'>>): void
   /** Sets the IP of this speaker's pod, according to the API server. */
   setPodAddress(address: Ip | undefined): void
-  /** Adds the key of a replaced Secret as the newest key. It may be called before `open`. */
+  /**
+   * Adds the key of a replaced Secret as the newest key. It may be called before `open`. `aliases` are other keys from the same Secret that
+   * are accepted too, and `revoked` are aliases to remove.
+   */
   addKey(secretKey: Uint8Array, aliases?: readonly Uint8Array[], revoked?: readonly Uint8Array[]): void
   setMeta(meta: Uint8Array): void
   /** Stops binding addresses and dialling members. It does not close the memberlist that `open` has returned. */
   stop(): void
   members(): readonly Member[]
+  /** Returns memberlist's health score, in which 0 is healthy. */
   health(): number
   contact(): ContactState
 }
@@ -72,6 +79,7 @@ export interface Gossip {
 export function createGossip({ bindAddress, bindPort, config }: GossipOptions, deps: GossipDeps): Gossip {
   const { node, clock, options, report, onReachable } = deps
   const isWildcard = WILDCARDS.includes(bindAddress)
+  // The addresses under which members may still know this speaker.
   const formerAddresses = new Set<string>([bindAddress])
   let list: Memberlist | undefined
   let podIp: Ip | undefined

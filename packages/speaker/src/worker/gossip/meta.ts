@@ -1,21 +1,26 @@
 /**
  * Encodes a speaker's gossip metadata: its features and its NICs. MetalLB's speakers and release 0.1 have none, and release 0.2 has only
- * the first byte. Readers skip bytes that they do not know. MetalLB's speakers reprocess all Services whenever a member's metadata
- * changes, so it leaves out what changes often, such as carriers.
+ * the first byte. Readers skip bytes that they do not know. MetalLB's speakers reprocess all Services whenever a member's metadata changes,
+ * so it leaves out what changes often, such as carriers.
  *
  *     0       1       2        8           12
  *     | flags | NICs  | MAC, 6 | subnet, 4 | MAC, 6 | subnet, 4 | … | a bit for each NIC without IPv6, 2 |
+ *
+ * The diagram gives offsets and sizes in bytes, and `NICs` is their number. Other speakers use the MACs to tell speakers from clients, and
+ * the subnets to notice heartbeats that should arrive and do not.
  */
 import { createHash } from 'node:crypto'
 import { cidrOf, familyOf, ipToInt, MAC_LENGTH, type Mac, macAt, macBytes, putU16, putU32, u16, u32 } from '@clarion/inet'
 import { type Link, lacksIpv6 } from '@clarion/link/rules'
 
+// The bits of `flags`.
 const SENDS_HEARTBEATS = 1
 const KNOWS_PREFERENCES = 2
 const KNOWS_TERMINATING = 4
 const HEADER_BYTES = 2
 const NIC_BYTES = MAC_LENGTH + 4
 const IPV6_MASK_BYTES = 2
+/** The mask at the end has one bit for each NIC. */
 const MAX_NICS = 8 * IPV6_MASK_BYTES
 export const NO_SUBNET = 0
 
@@ -69,7 +74,7 @@ export function decodeMeta(bytes: Uint8Array): SpeakerMeta {
 /** Describes up to MAX_NICS interfaces. Those with an address come first, because the others may be devices of pods, which come and go. */
 export function nicsOf(links: readonly Link[]): readonly Nic[] {
   const nics = links.map((link) => ({ mac: link.mac, subnet: subnetOf(link), lacksIpv6: lacksIpv6(link) }))
-  return nics.sort((a, bytes) => Number(a.subnet === NO_SUBNET) - Number(bytes.subnet === NO_SUBNET)).slice(0, MAX_NICS)
+  return nics.sort((a, b) => Number(a.subnet === NO_SUBNET) - Number(b.subnet === NO_SUBNET)).slice(0, MAX_NICS)
 }
 
 export function subnetOf({ addresses }: Link): number {

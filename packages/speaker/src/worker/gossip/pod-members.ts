@@ -6,17 +6,19 @@
 export interface PodMembers {
   /** Takes the nodes that have a speaker pod which is not terminating, each with whether that pod is ready. */
   update(pods: ReadonlyMap<string, boolean>): void
+  /** Until the first usable list of pods has arrived, all nodes count as alive. This node always does. */
   isAlive(node: string): boolean
   /** Whether this speaker's own pod is terminating. The others see that too, and may take over before this speaker gets SIGTERM. */
   isReplaced(): boolean
   /**
-   * Called when another machine claims an address of ours, with the candidates that rank above this node. If none of them is alive and
-   * exactly one is starting, the claim must be from that node: it counts as alive from now on, and the result is true.
+   * Called when another machine announces or answers for an address of ours, with the candidates that rank above this node. If none of them
+   * is alive and exactly one is starting, the claim must be from that node: it counts as alive from now on, and the result is true.
    */
   heard(better: readonly string[]): boolean
 }
 
 export function createPodMembers(self: string): PodMembers {
+  // The last list that `update` has accepted.
   let known: ReadonlyMap<string, boolean> | undefined
   /**
    * The nodes whose pod is new and has not been ready yet. A pod that turns unready later is not added, because its node may be alive or

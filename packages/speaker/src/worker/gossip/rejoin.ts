@@ -1,10 +1,14 @@
 /**
  * Joins the other speakers' gossip. All peers are dialled when this speaker starts or its carrier returns, and peers that are not members
  * are dialled every few seconds. MetalLB retries only every minute, and until then both sides of a healed partition answer.
+ *
+ * A peer is an address at which a speaker may run, from its pod or `--join`. A member is a speaker that gossip counts as alive. To dial or
+ * join a peer is to exchange member lists with it over TCP. lifecycle.ts calls this file.
  */
 import type { Clock } from '@clarion/program'
 import { isOtherKey, type Memberlist } from 'memberlist-ts'
 
+/** The mean pause between two rounds of dials. Each pause is a random 0.5 to 1.5 times this. */
 const EVERY_MS = 5_000
 /** At most this many addresses are dialled in one round. The others wait for a later round. */
 const MAX_AT_ONCE = 32
@@ -19,7 +23,7 @@ interface RejoinOptions {
   readonly random: () => number
   readonly memberlist: () => Memberlist | undefined
   readonly peers: () => readonly string[]
-  /** Called when the list of speakers changes that use a gossip key which this speaker lacks. */
+  /** Called with the addresses of the speakers whose gossip key this speaker lacks, whenever that list changes. */
   readonly onOtherKey: (addresses: readonly string[]) => void
   /** Called when `now` extends its wait for these peers, which have accepted the connection but not answered. */
   readonly onGrace: (addresses: readonly string[]) => void
@@ -32,10 +36,10 @@ export interface Rejoin {
   soon(): void
   /**
    * Exchanges member lists with the peers, and resolves with the number that have answered. It resolves as soon as one peer counts this
-   * speaker as alive, because from then on the former owners let go, and only this speaker can answer.
+   * speaker as alive, because from then on other nodes may give up addresses in favour of this speaker, which must then answer for them.
    *
-   * It does not wait for dead nodes: without an answer it resolves after `waitMs`, while the exchanges continue for up to `limitMs`. A
-   * peer that has accepted the connection by then may only be paused, and gets `graceMs` more.
+   * It does not wait for dead nodes: without an answer it resolves after `waitMs`, while the exchanges continue for up to `limitMs`. A peer
+   * that has accepted the connection by then may only be paused, and gets `graceMs` more.
    */
   now(limitMs: number, waitMs: number, graceMs?: number): Promise<number>
   /** Whether some speaker uses another gossip key, and is not known as a member through other speakers either. */
@@ -54,6 +58,7 @@ export function createRejoin({ node, clock, random, memberlist, peers, onOtherKe
   let cancel = () => {}
   let stopped = false
   let isJoiningMissing = false
+  // The addresses whose last exchange failed because the speaker there uses another key.
   const otherKey = new Set<string>()
   /** The kernels at these addresses have accepted a connection, and their speakers have not answered yet. */
   const connected = new Set<string>()

@@ -1,4 +1,8 @@
-/** The other speakers of the cluster, as gossip and the list of pods show them: which exist, which are alive, and their MACs. */
+/**
+ * The other speakers of the cluster, as gossip and the list of pods show them: which exist, which are alive, and their MACs.
+ *
+ * layer2.ts and lifecycle.ts update this class, and the election reads it. A member is a speaker that gossip counts as alive.
+ */
 import type { Ip, Mac } from '@clarion/inet'
 import type { Clock } from '@clarion/program'
 import type { Member } from 'memberlist-ts'
@@ -13,6 +17,7 @@ const MAX_REMEMBERED = 10_000
 /** The speakers that should be members. */
 export interface ListedPeers {
   readonly addresses: readonly string[]
+  /** The IP of this speaker's own pod. */
   readonly own?: Ip | undefined
   /** Maps each address to its node, if the address belongs to a pod. */
   readonly nodes?: ReadonlyMap<string, string> | undefined
@@ -24,9 +29,11 @@ export class Speakers {
   listed: ListedPeers = { addresses: [] }
   readonly #self: string
   readonly #clock: Clock
+  /** The other members, by node name. This node is left out. */
   #members: ReadonlyMap<string, SpeakerMeta & Pick<Member, 'address'>> = new Map()
   /** The node of each known MAC. Entries stay when gossip loses the node, because it may still answer on the LAN. */
   readonly #nodeByMac = new Map<Mac, string>()
+  /** When each node last announced its leave, or its pod began to terminate. */
   readonly #leftAt = new Map<string, number>()
   #nodesWithPod: readonly string[] = []
 
@@ -87,7 +94,7 @@ export class Speakers {
 
   /**
    * Whether all members with heartbeats prefer ready pods to terminating ones. An earlier release would take an address back to its
-   * terminating pod. Speakers without heartbeats do not matter, because they take no address from a living link owner.
+   * terminating pod. Speakers without heartbeats do not matter, because they take no address from a living node that answers for it.
    */
   get allKnowTerminating(): boolean {
     return this.#members.values().every(({ sendsHeartbeats, knowsTerminating }) => knowsTerminating || !sendsHeartbeats)
@@ -112,6 +119,7 @@ export class Speakers {
   }
 }
 
+/** Sets a key, and drops the key that was inserted first if the map is too large. Setting a key again does not make it younger. */
 function remember<K, V>(known: Map<K, V>, key: K, value: V): void {
   known.set(key, value)
   if (known.size > MAX_REMEMBERED) for (const oldest of known.keys().take(1)) known.delete(oldest)

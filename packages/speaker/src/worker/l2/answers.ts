@@ -2,6 +2,9 @@
  * Reconciles the ARP and NDP responder with the decisions of decide-answer.ts. No other file calls the responder's `announce` and
  * `withdraw`. An event only says which addresses to reconcile. A periodic pass covers all addresses as well, so a missed event costs only
  * seconds, and is counted as a correction.
+ *
+ * election.ts decides which node holds an address on each link (interface). This file runs after it, and passes each result on to
+ * owners.ts, which reports it to the main thread.
  */
 import { familyOf, type Ip, type Mac } from '@clarion/inet'
 import type { Responder } from '@clarion/l2'
@@ -33,10 +36,12 @@ export class Answers {
   #linkStates: ReadonlyMap<number, string> = new Map()
   #corrections = 0
   #cancelPass = (): void => {}
+  /** Does nothing until `handedOver` replaces it. There is only one, so a second call of `handedOver` would strand the first. */
   #onWithdrawn = (_address: Ip): void => {}
 
   constructor(deps: AnswersDeps) {
     this.#deps = deps
+    // An empty slice only schedules the first pass.
     this.#reconcileNextSlice([].values())
   }
 
@@ -63,7 +68,7 @@ export class Answers {
     }
   }
 
-  /** Resolves when this node has stopped answering for all addresses that another node may take. */
+  /** Resolves when this node has stopped answering for all addresses that another node may take. It is used while the speaker leaves. */
   handedOver(): Promise<void> {
     const { node, responder, election } = this.#deps
     const hasOthers = (address: Ip): boolean => election.table.get(address)?.candidates.some((name) => name !== node) === true
@@ -110,6 +115,7 @@ export class Answers {
   #updateResponder(address: Ip, answers: readonly LinkAnswer[]): boolean {
     const { responder } = this.#deps
     const wanted: string[] = []
+    // The links on which this node answers with the MAC of a node whose speaker is absent.
     const standIns = new Map<string, Mac>()
     for (const { link, answer } of answers) {
       if (answer.why !== 'Answers') continue
@@ -135,6 +141,7 @@ export class Answers {
     const slice = [...addresses.take(ADDRESSES_PER_SLICE)]
     for (const address of slice) {
       const isChanged = this.reconcile(address)
+      // A change is no missed event if the LAN rules have yet to report it.
       if (isChanged && !election.lan.silences.isPending(address)) this.#corrections++
     }
     const mayHaveMore = slice.length === ADDRESSES_PER_SLICE

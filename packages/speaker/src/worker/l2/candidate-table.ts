@@ -1,6 +1,9 @@
 /**
  * The worker's copy of the table of candidate nodes for each address. It translates entries into the node ids and link indexes of the
  * failover rules.
+ *
+ * Heartbeats name nodes by ids (node-ids.ts). An entry's `lasting` lists the candidates that are neither cordoned nor unavailable. The
+ * rules prefer the `wanted` ones: those in `lasting`, as a rule without nodes that have only terminating pods.
  */
 import { listWanted, type TableDelta, type TableEntry } from '@clarion/core'
 import type { AddressCandidates, EntryChange, Failover, NodeId } from '@clarion/heartbeat'
@@ -19,7 +22,9 @@ interface CandidateTableDeps {
 
 export class CandidateTable {
   readonly entries = new Map<Ip, TableEntry>()
+  /** Whether candidates are ordered by preferredNodeSelectors. `rankLike` sets this and `#prefersReady`. */
   followsPreferences = false
+  /** Whether nodes with a ready pod are preferred to nodes with only terminating pods. */
   #prefersReady = false
   readonly #deps: CandidateTableDeps
   /** The set of links for `interfaces: 'all'`. Most addresses have that, so they share this one object. */
@@ -50,6 +55,7 @@ export class CandidateTable {
     const { address, candidates, lasting = candidates } = delta.entry
     const before = this.entries.get(address)
     this.entries.set(address, delta.entry)
+    // The nodes to which clients send on each link.
     const linkOwners = Array.from(before ? rules.targetsOf(address) : [], ([, id]) => ids.nameOf(id))
     const isDistant = before !== undefined && linkOwners.length > 0 && isDistantCordon(before, delta.entry, linkOwners, node)
     if (isDistant) return { do: 'distant-cordon', address, wanted: ids.among(lasting) }

@@ -1,5 +1,7 @@
 /**
  * Translates the failover rules' causes for taking or giving up an address into the reasons that logs, Events and `clarion owners` show.
+ *
+ * A step is such a take or stop on one link (interface). "Holder" and "link owner" both mean the node that answers for the address there.
  */
 import type { HeartbeatEffect, StopCause, TakeCause } from '@clarion/heartbeat'
 import type { Because } from '../../protocol.ts'
@@ -17,6 +19,7 @@ export interface Cause {
 /** The default cause, for changes that this node only hears of, because other nodes have decided them. */
 export const HEARD: Cause = { because: 'AnotherHolds' }
 
+/** `FirstByGossip` has no row, because `causeOf` reports the triggering event instead. MOVE_REASONS in protocol.ts explains the values. */
 const BECAUSE: Readonly<Record<Exclude<TakeCause | StopCause, 'FirstByGossip'>, Because>> = {
   Vacant: 'Vacant',
   HolderLost: 'MemberLost',

@@ -1,11 +1,12 @@
 /**
- * The one decision of layer 2: whether this node answers for an address on a link, with which MAC, or why not. It depends on the
- * present state alone.
+ * The one decision of layer 2: whether this node answers for an address on a link, with which MAC, or why not. It depends on the present
+ * state alone.
  *
- * Reports read the same decision. Each reason for which a link owner stays silent ends by itself:
- * - `BeingChecked`: when the LAN has had its time to answer, mostly after 0.3 s.
+ * answers.ts applies the decision, and owners.ts reports it. The node that is elected for an address on a link (interface) may have to stay
+ * silent. These reasons for that end by themselves:
+ * - `BeingChecked`: when other machines have had time to answer this node's probe for the address, mostly after 0.3 s.
  * - `Rejoining`: when gossip has met a member after the carrier came back, or after 2.5 s.
- * - `OtherSpeakerAnswers`, `AddressConflict`: unless the other machine answers the next request.
+ * - `OtherSpeakerAnswers`, `AddressConflict`: when the other machine stops answering this node's probes.
  */
 import type { Silence } from '@clarion/heartbeat'
 import type { Mac } from '@clarion/inet'
@@ -24,11 +25,13 @@ export interface AnswerFacts {
   readonly silences: readonly Silence[]
 }
 
+/** `LinksCut` means that this link has no carrier, and `NotOwner` that the election has not given the address to this link. */
 export type Answer =
   | { readonly why: 'Answers'; readonly absentMac: Mac | undefined }
   | { readonly why: 'LinksCut' | 'NotOwner' | 'SocketClosed' | 'Rejoining' }
   | Silence
 
+/** The order of the checks decides which reason is reported if several apply. */
 export function decideAnswer({ hasCarrier, isHeld, absentMac, hasSocket, isRejoining, silences }: AnswerFacts): Answer {
   if (!hasCarrier) return { why: 'LinksCut' }
   if (!isHeld) return { why: 'NotOwner' }

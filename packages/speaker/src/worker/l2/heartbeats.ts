@@ -1,6 +1,8 @@
 /**
- * Owns the sockets for heartbeats and link probes. It sends what the failover rules ask for, and passes received frames to a
- * FrameListener.
+ * Owns the sockets for heartbeats and link probes. It sends what the failover rules ask for, and passes received frames to a FrameListener.
+ *
+ * A link is an interface of this node. election.ts is the listener, and calls `perform`. Link probes are ARP or NDP requests that show
+ * whether the gateway, or the kernel of a node whose heartbeats are missing, still answers.
  */
 
 import { createHash, type KeyObject } from 'node:crypto'
@@ -17,7 +19,8 @@ import { BOTH_IDS_MS } from './timing.ts'
 const MAX_KEYS = 3
 const MAX_CLUSTERS = 3
 /**
- * Heartbeats name requested addresses, which successors take first, only if this node holds more than this many. Fewer all move at once.
+ * Heartbeats name the addresses that clients have requested lately, so that a successor takes those first. They do so only if this node
+ * answers for more than this many addresses, because a smaller number moves all at once anyway.
  */
 const MAX_UNORDERED_HOLDS = 50
 const MAX_PENDING_REQUESTED = 1_000
@@ -46,6 +49,7 @@ export interface HeartbeatsOptions {
 /** Receives what arrives on the links. `link` is the interface's index, and `at` is the kernel's timestamp of the arrival. */
 export interface FrameListener {
   onHeartbeat(link: number, heartbeat: Heartbeat, from: Mac, at: number): void
+  /** Called for a heartbeat that may be a replay, because its sender has not echoed a nonce yet. */
   onUnproven(link: number, heartbeat: Heartbeat, at: number): void
   /** Called after each batch of heartbeats that were read together. */
   onRead(): void
@@ -53,6 +57,7 @@ export interface FrameListener {
   onArrival(link: number, at: number, isGateway: boolean): void
   /** Called when another node's kernel has answered an ARP or NDP probe. */
   onKernel(link: number, ip: Ip, source: Mac, at: number): void
+  /** Called for a frame of the test that finds out whether the switch answers ARP from a cache. */
   onSwitchTest(link: number, test: SwitchTest, mac: Mac): void
 }
 
@@ -75,6 +80,7 @@ export class Heartbeats {
   /** Until this time, each heartbeat is sent with both the new and the previous cluster id. */
   #bothIdsUntil = 0
   #worstLateMs = 0
+  /** The keys of the heartbeats' HMAC, the newest last. `#clusters` has the opposite order. */
   #keys: readonly KeyObject[] = []
 
   constructor(options: HeartbeatsOptions) {
@@ -84,6 +90,7 @@ export class Heartbeats {
 
   /** Starts sending and receiving heartbeats. `cluster` is a unique ID that tells this cluster from others on the LAN. */
   start(cluster: string | undefined, key: Uint8Array | undefined, listener: FrameListener): void {
+    // `addCluster` and `addKey` may have come first, and their values are newer. So the arguments go to the old end of both lists.
     this.#listener = listener
     this.#clusters = uniqueIds([...this.#clusters, idOf(cluster)])
     this.#keys = newestKeys([heartbeatKey(key), ...this.#keys])
@@ -119,6 +126,7 @@ export class Heartbeats {
     this.#bothIdsUntil = this.#options.clock.now() + BOTH_IDS_MS
   }
 
+  /** Opens and closes sockets to match the links. Before `start` and after `close` it does nothing. */
   setLinks(links: readonly Link[]): void {
     if (this.#listener === undefined) return
     const wanted = new Map(links.map((link) => [link.index, link]))
@@ -160,6 +168,7 @@ export class Heartbeats {
     return worst
   }
 
+  /** Whether the link has no address from which to probe this gateway, and the gateway has answered a probe from a dummy IP. */
   answersDummy = (link: number, gateway: Ip): boolean => this.#probe?.answersDummy(link, gateway) === true
 
   kernelDrops = (): number => this.#links.values().reduce((sum, { port }) => sum + port.kernelDrops(), 0)
@@ -215,6 +224,7 @@ function newestKeys(keys: readonly KeyObject[]): readonly KeyObject[] {
   return keys.filter((key, i) => !keys.slice(i + 1).some((later) => later.equals(key))).slice(-MAX_KEYS)
 }
 
+/** Removes from the socket's set the requested addresses that fit into one regular heartbeat. Returns them if they are to be sent. */
 function takeRequested({ kind, holdCount }: Heartbeat, { requested }: LinkSocket): Heartbeat['requested'] {
   if (kind !== 'beat' || requested.size === 0) return undefined
   const next = [...requested.keys().take(MAX_REQUESTED)]

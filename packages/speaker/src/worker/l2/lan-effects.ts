@@ -1,5 +1,8 @@
 /**
  * Performs the effects of the `Lan` rules of @clarion/heartbeat: probes for an address, repeated announcements, and reports of conflicts.
+ *
+ * These rules watch who else answers for an address, and never change which node is elected. election.ts calls this file. The rules know
+ * links (interfaces) by index, and the responder by name.
  */
 import type { LanEffect, Probe, ProbeAnswers } from '@clarion/heartbeat'
 import type { Responder } from '@clarion/l2'
@@ -17,8 +20,8 @@ export interface LanEffectDeps {
 
 /**
  * Asks the LAN who answers for some addresses, and resolves with the MACs that do. A probe has one of two forms. Only an ordinary client's
- * request (`whoHas`) gets answers from switches that answer on behalf of hosts. The other form (`findConflicts`) cannot mislead any
- * client.
+ * request (`whoHas`) gets answers from switches that answer on behalf of hosts. The other form (`findConflicts`) cannot mislead any client.
+ * The result maps each address to the answering MACs, each with the index of its link.
  */
 export async function sendProbe({ purpose, scope, addresses, ofHosts }: Probe, deps: LanEffectDeps): Promise<ProbeAnswers> {
   const { node, links, responder, signatures } = deps

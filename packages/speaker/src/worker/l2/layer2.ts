@@ -8,6 +8,10 @@
  *     silence    election.ts      no other machine is known to answer for it, so the rules about the LAN ask for none
  *     answer     answers.ts       decideAnswer says `Answers`, and the responder sends the gratuitous ARP
  *     report     owners.ts        the main thread logs `took over`
+ *
+ * A link is an interface of this node, and the link owner is the node that is elected for (holds) an address on that LAN. A silence is a
+ * reason not to answer for a held address, such as a conflict. A stand-in answers with the MAC of a node whose speaker is absent. The
+ * table, which the main thread sends, lists the candidate nodes of each address.
  */
 import type { Ip, Mac } from '@clarion/inet'
 import { createResponder, type Foreign, type Responder, type ResponderOptions, shareRouterEntries } from '@clarion/l2'
@@ -60,8 +64,13 @@ export class Layer2 implements Announcer<Layer2Message> {
   #hostLinks: ReadonlyMap<number, Link> = new Map()
   #ignored: readonly IgnoredLink[] = []
   #isReopening = false
+  /** The number of addresses that the table will have when all its pieces have arrived. */
   #finalTableSize = 0
 
+  /**
+   * The parts refer to each other through callbacks. A part must not call one while it is constructed, because later parts do not exist
+   * yet.
+   */
   constructor(options: WorkerOptions, deps: Layer2Deps, make = { createGossip, createResponder }) {
     const { node, heartbeats: timing } = options
     const { clock, random, report } = deps
@@ -152,6 +161,7 @@ export class Layer2 implements Announcer<Layer2Message> {
     this.#finalTableSize = finalSize
     if (revision !== undefined) this.#election.setSpeaker({ revision })
     if (this.#links.select(deltas)) {
+      // An interface that was ignored may have to announce now, because an advertisement names it.
       const countsNow = ({ link, why }: IgnoredLink): boolean => countsByName(why) && this.#links.selectedNames.has(link.name)
       if (this.#ignored.some(countsNow)) this.setLinks(this.#hostLinks)
       this.#applyLinks()
@@ -197,6 +207,7 @@ export class Layer2 implements Announcer<Layer2Message> {
     this.#deps.report({ type: 'links', counting, ignored: reasons, interfaceOf: mapAddresses(links.values()) })
   }
 
+  /** Sends heartbeats also on the link that has this local address of a BGP session. */
   selectLinkToRouter(local: Ip): void {
     if (this.#links.selectToRouter(local)) this.#applyLinks()
   }
@@ -265,6 +276,7 @@ export class Layer2 implements Announcer<Layer2Message> {
       beforeAnswer: () => this.#heartbeats?.drain(),
       delayAnswer: (address, link) => rulesOn(link)?.delayAnswer(address, clock.now()) ?? 0,
       mayRepeat: (link) => this.#heartbeats === undefined || this.#election.rules.mayRepeat(indexOf(link), clock.now()),
+      // `Plain` is a switch that is known not to answer ARP from a cache of its own.
       isPlain: (link) => rulesOn(link)?.switchCache.kindAt(clock.now()) === 'Plain',
       answersDummy: (link, router) => this.#heartbeats?.answersDummy(indexOf(link), router) === true,
       maxRouterEntries: (link, address) => {
@@ -329,9 +341,11 @@ export class Layer2 implements Announcer<Layer2Message> {
     if (link === undefined) return
     this.#heartbeats?.drain() // A heartbeat in the queue may show that the claim comes from the next link owner.
     if (!lanClaim.isAnswer) election.hearAnnouncement(link, address, mac)
+    // A speaker whose pod terminates expects others to claim its addresses.
     const isOursToDefend = this.#lifecycle.isServing && !pods.isReplaced() && election.rules.holdsOn(address).includes(link)
     if (!isOursToDefend) return
 
+    // Without gossip, such a claim can be the first sign of a new speaker. `heard` then marks that speaker's node as alive.
     const isFromRestartedSpeaker = !hasGossip && pods.heard(election.betterCandidates(address))
     if (isFromRestartedSpeaker) {
       election.applyMembers({ because: 'PodsChanged' })

@@ -6,6 +6,10 @@
  * A node without any carrier releases all addresses at once. When a carrier returns and some members send no heartbeats, the link stays
  * silent until gossip has rejoined. After SIGTERM the speaker announces its leave, and answers until it hears the successor of each
  * address, for at most a second.
+ *
+ * The table lists the candidate nodes of each address, and comes from the main thread. A speaker takes addresses only while it is serving.
+ * Members are the speakers that gossip counts as alive, and peers are the addresses at which speakers may be found. A link is an interface,
+ * and a silent link answers no ARP or NDP request.
  */
 import type { Clock } from '@clarion/program'
 import type { MemberEvent, Memberlist } from 'memberlist-ts'
@@ -45,6 +49,7 @@ export interface LifecycleOptions {
   readonly sendsHeartbeats: boolean
   readonly gossip: Pick<Gossip, 'open' | 'contact'> | undefined
   readonly report: (message: FromWorker) => void
+  /** Called when the members have changed, and when this speaker starts serving. */
   readonly onMembers: (cause: Cause) => void
   /** Called when a link whose carrier has returned may answer again. */
   readonly onRejoined: (link: number) => void
@@ -63,12 +68,13 @@ export class Lifecycle {
   readonly #options: LifecycleOptions
   #memberlist: Memberlist | undefined
   /**
-   * The links whose carrier has returned, by index, until gossip has rejoined. Its view is old then, and others may have taken our
-   * addresses.
+   * The links whose carrier has returned, by index, until gossip has rejoined. Until then the list of members is out of date, and other
+   * nodes may have taken our addresses.
    */
   readonly #returned = new Map<number, RejoinWait>()
   /** Members that were lost without a leave. */
   readonly #lost = new Set<string>()
+  /** When the scheduled `onMissed` runs. A time in the past means that none is scheduled. */
   #onMissedDueAt = 0
   #isDialScheduled = false
 
@@ -108,12 +114,14 @@ export class Lifecycle {
     if (this.phase === 'joining') this.#becomeServing(contacted, 'Started')
   }
 
+  /** `contacted` is the number of peers that have answered. This runs again when a node without any carrier has rejoined. */
   #becomeServing(contacted: number, because: Cause['because']): void {
     this.phase = 'serving'
     this.#options.report({ type: 'joined', members: this.#memberNames(), contacted })
     this.#applyMembers({ because })
   }
 
+  /** Announces the leave by gossip, and waits for that and for `handedOver`, at most LEAVE_MS. */
   async becomeLeaving(handedOver: Promise<void>): Promise<void> {
     this.phase = 'leaving'
     this.rejoin.stop()
@@ -152,6 +160,7 @@ export class Lifecycle {
     for (const link of returned) {
       const wait = { isSilent: !this.isHeartbeatsOnly, wasCut }
       this.#returned.set(link, wait)
+      // This link waits for the next round of dials, which could end too late, so it gets a deadline of its own.
       if (isRoundRunning) this.#options.clock.after(REJOIN_MS, () => this.#endSilence(link, wait))
     }
     if (!isRoundRunning) void this.#rejoinUntilNoLinkWaits()
@@ -175,6 +184,7 @@ export class Lifecycle {
     }
   }
 
+  /** Lets the link answer again. If its carrier has returned once more meanwhile, `wait` is no longer in the map, and nothing happens. */
   #endSilence(link: number, wait: RejoinWait): void {
     if (this.#returned.get(link) !== wait || !wait.isSilent || !this.#isMember) return
     wait.isSilent = false
@@ -210,6 +220,7 @@ export class Lifecycle {
   #hearMember(event: MemberEvent): void {
     const { report, speakers } = this.#options
     const { name, state } = event.member
+    // Another member has counted this speaker as dead, and may still do so.
     if (event.type === 'accused') {
       const isFirstAccusation = this.#scheduleOnMissed()
       if (isFirstAccusation)

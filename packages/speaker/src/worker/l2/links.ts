@@ -1,4 +1,9 @@
-/** The links of this node by their roles in layer 2: which may answer, which carry heartbeats, and which one leads to the other nodes. */
+/**
+ * The links of this node by their roles in layer 2: which may answer, which carry heartbeats, and which one leads to the other nodes.
+ *
+ * A link is a network interface, given by its index. layer2.ts sets `host` and calls `update`. The "node link" is the one with the gossip
+ * address. A link is "selected" if an L2Advertisement covers it.
+ */
 import type { TableDelta, TableEntry } from '@clarion/core'
 import type { FailoverLink } from '@clarion/heartbeat'
 import { familyOf, type Ip, type Mac } from '@clarion/inet'
@@ -45,6 +50,7 @@ export class Links {
   #byIndex: ReadonlyMap<number, Link> = new Map()
   /** The indexes of the links that may answer for addresses whose advertisements name no interfaces. */
   #unrestricted: ReadonlySet<number> = new Set()
+  /** The ports as of the last `update`, for comparison with `host.ports`. */
   #ports: readonly Link[] = []
   /**
    * The interface names that advertisements have selected. None is ever removed: otherwise heartbeats would stop on a link when its last
@@ -53,11 +59,13 @@ export class Links {
   readonly #named = new Set<string>()
   #selectsAll = false
   readonly #routes = new Map<Ip, number | undefined>()
+  /** The names of the links on which BGP sessions run. None is ever removed. */
   readonly #toRouters = new Set<string>()
 
   /**
    * Recomputes the roles from `host`, and returns what has changed. If gossip is unreachable, all links count as without carrier, because
-   * other speakers take our addresses. They do not if all use heartbeats (`isHeartbeatsOnly`).
+   * other speakers take our addresses. If all speakers send heartbeats (`isHeartbeatsOnly`), they take none for that reason, and the
+   * carriers stay as they are.
    */
   update(gossipAddress: string | undefined, isHeartbeatsOnly: boolean): LinkChange {
     const { counting, ports, ignored, onlyByName } = this.host
@@ -121,8 +129,8 @@ export class Links {
     interfaces === 'all' ? this.#unrestricted.has(index) : interfaces.includes(this.at(index)?.name ?? '')
 
   /**
-   * Describes the links with heartbeats for the failover rules. Each gives an IPv4 address if it has one, because firewalls rarely drop
-   * ARP.
+   * Describes the links with heartbeats for the failover rules. Other speakers probe a link's `address` when its heartbeats are missing.
+   * IPv4 is preferred, because firewalls rarely drop ARP.
    */
   describeForElection(): readonly FailoverLink[] {
     return this.withHeartbeats.map((link) => ({
@@ -146,14 +154,15 @@ export class Links {
     return this.announcing.some(({ carrier }) => carrier)
   }
 
+  /** Orders this node's links for an address. A lower number is better, and an unknown link comes last. */
   rank = (index: number, address: Ip): number => {
     const link = this.at(index)
     return link === undefined ? Number.MAX_SAFE_INTEGER : rankLink(link, address, this.routeTo(address))
   }
 
   /**
-   * Returns the index of the link by which this node would reach the address, if it has several. Every decision asks, so results are
-   * cached.
+   * Returns the index of the link by which this node would reach the address, or undefined if fewer than two links announce. Results are
+   * cached, because the failover rules call this for many decisions.
    */
   routeTo = (address: Ip): number | undefined => {
     if (this.announcing.length < 2) return undefined
@@ -198,5 +207,5 @@ export class Links {
 /** Whether the link is up and can carry heartbeats. Loopback, InfiniBand and tunnels such as WireGuard cannot. */
 const isEthernet = ({ up, broadcast, noArp, mac }: Link): boolean => up && broadcast && !noArp && mac !== '00:00:00:00:00:00'
 
-const findCarriersBack = (now: readonly Link[], before: readonly Link[]): readonly number[] =>
-  now.flatMap(({ index, carrier }) => (carrier && !before.some((link) => link.index === index && link.carrier) ? index : []))
+const findCarriersBack = (current: readonly Link[], before: readonly Link[]): readonly number[] =>
+  current.flatMap(({ index, carrier }) => (carrier && !before.some((link) => link.index === index && link.carrier) ? index : []))

@@ -16,6 +16,7 @@ export interface UsedNodes {
  * node, and a node that returns has its former id.
  */
 export class NodeIds {
+  /** Maps names to ids. An id whose name is unknown is stored as its own name, so that it counts towards `#limit`. */
   readonly #ids = new Map<string, NodeId>()
   readonly #names = new Map<NodeId, string>()
   readonly #listUsed: () => UsedNodes
@@ -39,7 +40,10 @@ export class NodeIds {
     return { includes: (id) => names.includes(this.nameOf(id)) }
   }
 
-  /** Returns the node's name, or the id itself if the name is not known. */
+  /**
+   * Returns the node's name, or the id itself if the name is not known. An unknown id is remembered, which may cause unused names to be
+   * forgotten.
+   */
   nameOf = (id: NodeId): string => {
     const name = this.#names.get(id)
     if (name === undefined && !this.#ids.has(id)) this.#add(id, id)

@@ -1,6 +1,6 @@
 /**
- * Measures each failover: from the lost link owner's last heartbeat to this node's first gratuitous announcement, which a rate limit may
- * delay.
+ * Measures each failover: from the last heartbeat of the node that had the address to this node's first gratuitous announcement, which a
+ * rate limit may delay.
  */
 import type { Ip } from '@clarion/inet'
 import type { Clock } from '@clarion/program'
@@ -11,7 +11,9 @@ import { REPORT_OUTAGES_AFTER_MS } from './timing.ts'
 export class Outages {
   readonly #clock: Clock
   readonly #report: (message: FromWorker) => void
+  /** The failovers whose announcement has not been sent yet. `since` is the time of the lost node's last heartbeat. */
   readonly #running = new Map<Ip, { readonly link: string | undefined; readonly since: number }>()
+  /** The measured times, in milliseconds, that have not been reported yet. */
   #ended = new Map<Ip, number>()
 
   constructor(clock: Clock, report: (message: FromWorker) => void) {
@@ -20,8 +22,8 @@ export class Outages {
   }
 
   /**
-   * Starts measuring when this node takes an address from a silent node, and cancels on any other step on that link. `silentMs` is
-   * infinite, and nothing is measured, if the lost node was only ever heard by other nodes.
+   * Starts measuring when this node takes an address from a silent node, and cancels when it takes or gives up the address on that link for
+   * another reason. `silentMs` is infinite, and nothing is measured, if the lost node was only ever heard by other nodes.
    */
   noteCause(address: Ip, { link, silentMs = Number.POSITIVE_INFINITY }: Cause): void {
     if (Number.isFinite(silentMs)) this.#running.set(address, { link, since: this.#clock.now() - silentMs })

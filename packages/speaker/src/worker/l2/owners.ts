@@ -3,6 +3,9 @@
  *
  * This file only reports. The election picks a link owner on each interface, and answers.ts decides whether this node answers there. Here
  * those results are reduced to one owner for each address, and changes are sent in batches.
+ *
+ * A link is an interface, and its link owner is the node that is elected for the address on that LAN. An owner is "silent" if it is elected
+ * but cannot answer. A stand-in answers with the MAC of a node whose speaker is absent.
  */
 import type { OwnFault, TableEntry } from '@clarion/core'
 import type { Ip } from '@clarion/inet'
@@ -103,6 +106,7 @@ export class Owners {
     if (current.answering !== (previous?.answering ?? '')) this.#queueAnswering(address, answering)
   }
 
+  /** Sends the queued changes of owners now. */
   flush = (): void => {
     const changes = this.#pendingChanges
     this.#pendingChanges = []
@@ -136,8 +140,8 @@ export class Owners {
   }
 
   /**
-   * Returns the node that answers for the address on one link. If the elected node leaves the address to another speaker, returns that
-   * one's node.
+   * Returns the node that answers for the address on one link. If the elected node stays silent because another speaker answers, returns
+   * the node of that other speaker.
    */
   #linkOwnerOf(address: Ip, linkAnswer: LinkAnswer): string | undefined {
     const { node, election, speakers, clock } = this.#deps
@@ -146,6 +150,7 @@ export class Owners {
     if (answer.why === 'LinksCut' || isUndecided(linkAnswer)) return undefined
     if (answer.why !== 'NotOwner') return election.linkOwnerOn(link.index, address)
 
+    // The elected node's heartbeats may say that it leaves the address to the machine with this MAC.
     const leftToMac = election.lan.left.machineOf(address, link.index, clock.now())
     const leftToNode = leftToMac && speakers.nodeOf(leftToMac)
     const linkOwner = leftToNode ?? election.linkOwnerOn(link.index, address)
@@ -202,6 +207,7 @@ export class Owners {
   #flushAnswering = (): void => {
     const addresses = this.#pendingAnswering
     this.#pendingAnswering = new Map()
+    // The main thread must know the owners before their interfaces.
     this.flush()
     this.#deps.report({ type: 'answering', addresses })
   }
@@ -212,6 +218,7 @@ const isUndecided = ({ answer }: LinkAnswer): boolean => answer.why === 'BeingCh
 
 const FAULTS_BY_PRIORITY = ['AddressConflict', 'SocketClosed', 'LinksCut'] as const
 
+/** `InterfaceMissing` is the fallback, for the case that the advertisements select no link that this node has. */
 const whyOwnerIsSilent = (answers: readonly LinkAnswer[]): OwnFault =>
   FAULTS_BY_PRIORITY.find((fault) => answers.some(({ answer }) => answer.why === fault)) ?? 'InterfaceMissing'
 

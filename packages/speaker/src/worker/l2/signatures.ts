@@ -1,6 +1,7 @@
 /**
- * Lets two speakers recognize each other when nothing but ARP or NDP has ever passed between them. Requests that look for rivals carry six
- * bytes in a field that hosts ignore: an HMAC of the sender's cluster, node and MAC under the gossip key.
+ * Lets two speakers recognize each other when nothing but ARP or NDP has ever passed between them. Requests that probe whether another
+ * speaker answers for an address carry six bytes in a field that hosts ignore: an HMAC of the sender's cluster, node and MAC under the
+ * gossip key.
  */
 import { createHmac } from 'node:crypto'
 import { type Mac, macAt } from '@clarion/inet'
@@ -28,6 +29,7 @@ export class Signatures {
     return macAt(code.fill(0x02, 0, 1), 0)
   }
 
+  /** Returns the candidate that has made this signature for this MAC. Returns undefined if none has, or if the rate limit is reached. */
   findSigner(signature: Mac, mac: Mac, candidates: readonly string[]): string | undefined {
     if (this.#limit('', this.#clock.now()) === undefined) return undefined
     return candidates.find((node) => this.sign(node, mac) === signature)

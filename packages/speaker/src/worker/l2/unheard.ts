@@ -13,7 +13,9 @@ import type { Election } from './election.ts'
 import type { Links } from './links.ts'
 import { REPORT_UNHEARD_AFTER_MS } from './timing.ts'
 
-/** Only this many held addresses are examined, which is enough to show which nodes are candidates on a link. */
+/**
+ * Only this many of the addresses that this node owns on a link are examined, which is enough to show which nodes are candidates on a link.
+ */
 const ADDRESSES_LOOKED_AT = 200
 
 export interface UnheardDeps {
@@ -25,13 +27,17 @@ export interface UnheardDeps {
 
 export class Unheard {
   readonly #deps: UnheardDeps
+  /** Maps `node/interface` to the time at which `read` first found the member unheard. */
   #since: ReadonlyMap<string, number> = new Map()
 
   constructor(deps: UnheardDeps) {
     this.#deps = deps
   }
 
-  /** Returns the members that have been unheard in every call for at least REPORT_UNHEARD_AFTER_MS. */
+  /**
+   * Returns the members that have been unheard in every call for at least REPORT_UNHEARD_AFTER_MS. Each call updates that record, so it
+   * must be called regularly.
+   */
   read(): readonly UnheardMember[] {
     const now = this.#deps.clock.now()
     const found = this.#deps.links.withHeartbeats.flatMap((link) =>
@@ -42,6 +48,7 @@ export class Unheard {
     return found.filter((member) => now - (this.#since.get(keyOf(member)) ?? now) >= REPORT_UNHEARD_AFTER_MS)
   }
 
+  /** Returns the unheard members on the link that are candidates for an address which this node owns there. */
   #findOn(link: Link): readonly string[] {
     const { links, speakers, election } = this.#deps
     const unheard = (node: string): boolean => speakers.sendsHeartbeats(node) === true && !election.livesOn(link.index, node)
