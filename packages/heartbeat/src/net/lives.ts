@@ -49,7 +49,7 @@ export class Lives {
     this.#nonce = nonce
   }
 
-  /** Decides whether to accept the frame. It also records the frame, so a second call takes the same frame for a replay. */
+  /** Decides whether to accept the frame. It also records an accepted frame, so a second call takes the same frame for a replay. */
   classify({ kind, node, linkIndex, boot, sequence, nonce }: Heartbeat, now: number): Classification {
     const key = `${node}/${linkIndex}/${boot}`
     const life = this.#lives.get(key)

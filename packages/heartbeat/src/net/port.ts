@@ -30,7 +30,10 @@ export interface HeartbeatPortOptions {
   readonly clusters: () => readonly string[]
   /** Returns the accepted keys, at most three. A frame is signed with each of them, so that keys can be rotated while speakers run. */
   readonly keys: () => readonly KeyObject[]
-  /** Receives each authentic, fresh heartbeat of this cluster. `at` is the kernel's time of arrival, converted to the caller's clock. */
+  /**
+   * Receives each authentic, fresh frame of this cluster, except for challenges and echoes. `at` is the kernel's time of arrival, converted
+   * to the caller's clock.
+   */
   readonly onHeartbeat: (heartbeat: Heartbeat, from: Mac, at: number) => void
   /** Receives an authentic heartbeat of this cluster that may be a replay, because its boot id has not echoed a nonce yet. */
   readonly onUnproven?: ((heartbeat: Heartbeat, at: number) => void) | undefined

@@ -70,7 +70,7 @@ export class Announcements {
     if (!isCorrected) this.#foreignAnnouncements.set(address, { by, at })
   }
 
-  /** Returns when another machine last announced the address. `tick` forgets this after a few intervals. */
+  /** Returns when another machine last announced an address that we hold. `tick` forgets this after a few intervals. */
   heardAt = (address: Ip): number => this.#foreignAnnouncements.get(address)?.at ?? LONG_AGO
 
   /** Announces the address again. If a member may have taken it without our knowledge, schedules `announceAll` instead. */
@@ -79,7 +79,10 @@ export class Announcements {
     else this.#common.emit({ do: 'announce', link: this.#link.index, address })
   }
 
-  /** Announces all held addresses again after two intervals. The delay lets us hear a better owner first. */
+  /**
+   * Announces all held addresses again after two intervals, or later while a member's holds are unknown. The delay lets us hear a better
+   * owner first.
+   */
   announceAll(now: number): void {
     if (this.#link.holds.size > 0)
       this.#announceAllAt = Math.min(this.#announceAllAt, now + ANNOUNCE_AGAIN_AFTER_INTERVALS * this.#link.intervalMs)

@@ -17,7 +17,9 @@ export interface GossipMembers {
   isAlive(node: NodeId): boolean
   /** Whether the node's gossip metadata says that it sends heartbeats. Without gossip, the nodes whose heartbeats were heard count. */
   sendsHeartbeats?(node: NodeId): boolean
-  /** Whether the device of the gossip address is down. isolation.ts uses this if that device carries no heartbeats. */
+  /**
+   * Whether the gossip address is unreachable, or its device has no carrier. isolation.ts uses this if that device carries no heartbeats.
+   */
   isCutOff?(): boolean
   /** Whether gossip reaches no other node. */
   isAlone?(): boolean
@@ -49,7 +51,7 @@ export interface FailoverLink {
 export interface Common {
   /** This speaker's state. failover.ts replaces the object on each update, so read changing fields from here each time. */
   readonly self: Speaker
-  /** The ids that go into each heartbeat: of the cluster, and of this run of the process. */
+  /** `boot` identifies this run of the process in each heartbeat. `cluster` is a placeholder, which the speaker replaces when it sends. */
   readonly heartbeat: Pick<Heartbeat, 'cluster' | 'boot'>
   readonly options: ElectionOptions
   /** The candidates of every announced address. */

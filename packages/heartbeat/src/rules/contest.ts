@@ -14,9 +14,15 @@ import type { StandInEnd } from './stand-ins.ts'
 /** An address, and the nodes that may answer for it. */
 export interface AddressCandidates {
   readonly address: Ip
-  /** The candidates in MetalLB's order. If the first living one sends no heartbeats, it owns the address (gossip-rule.ts). */
+  /**
+   * The candidates in MetalLB's order, or by preferredNodeSelectors. If the first living one sends no heartbeats, it owns the address
+   * (gossip-rule.ts).
+   */
   readonly candidates: readonly NodeId[]
-  /** The candidates that are neither cordoned, nor NetworkUnavailable, nor left with only terminating pods. */
+  /**
+   * The candidates that are neither cordoned, nor NetworkUnavailable, nor left with only terminating pods. If there are none, the best of
+   * the others.
+   */
   readonly wanted: { includes(node: NodeId): boolean }
   /** The candidates that have the condition NetworkUnavailable. They come last in `candidates`. */
   readonly unavailable?: readonly NodeId[] | undefined
@@ -61,7 +67,9 @@ export interface LinkView {
   heardOf(node: NodeId): readonly LinkMember[]
   /** Returns the members that are known to hold the address, including silent and lost ones. */
   linkOwnersOf(address: Ip): Iterable<LinkMember>
-  /** Whether the member is alive: its heartbeats arrive here, or another member that hears it (a witness) relays its state. */
+  /**
+   * Whether the member counts as alive: its verdict is `Heard` or `MissesUs`, or another member that hears it (a witness) relays its state.
+   */
   lives(member: LinkMember): boolean
   mayStandInFor(member: LinkMember): boolean
   /** Returns why our stand-in for the address must end, or undefined if it may go on or there is none. */
@@ -73,7 +81,7 @@ export type TakeCause =
   | 'Vacant' // No node held the address.
   | 'HolderLost'
   | 'HolderLeaving'
-  | 'HolderUnfit' // The owner is cordoned, NetworkUnavailable, without a route, or no candidate any more.
+  | 'HolderUnfit' // The owner is cordoned, NetworkUnavailable, without a route or CNI agent, or no candidate any more.
   | 'HolderUnhealthy' // The owner keeps failing a health check that this node passes.
   | 'PodsTerminating' // The owner has only terminating pods, while another candidate has a ready one.
   | 'WorseLink' // The owner is isolated, lacks IPv6, or is a worse NIC of this node.
@@ -125,7 +133,7 @@ export interface ElectionOptions {
   readonly awaitsProxy?: ((address: Ip) => boolean) | undefined
   /** Whether this node forwards nothing, because its CNI agent has not been ready since the boot. This state has no deadline. */
   readonly lacksCniAgent?: (() => boolean) | undefined
-  /** Whether this node is known to reach the pods of some other node than `node` (see isolation.ts). */
+  /** Whether this node may be better off than the isolated `node`, because it may reach the pods of a third node (isolation.ts). */
   readonly hasNodeLinkBeside?: ((node: NodeId) => boolean) | undefined
   /** Whether the cluster has no other speaker, dead or alive. */
   readonly isOnlySpeaker?: (() => boolean) | undefined

@@ -21,7 +21,7 @@ export type HeartbeatEffect =
       readonly silentMs: number | undefined
       /** What delayed the takeover, for the log. */
       readonly waitedFor: WaitReason | undefined
-      /** Another speaker may still answer for the address, so this speaker must probe the LAN before it answers. */
+      /** Another speaker or machine may still answer for the address, so this speaker must probe the LAN before it answers. */
       readonly needsCheck: boolean
     }
   /** This link no longer holds the address. `to` is the new owner, if it is known. */
@@ -38,7 +38,7 @@ export type HeartbeatEffect =
   | { readonly do: 'probe-gateway'; readonly link: number }
   /** Send an ARP or NDP probe to a silent member's kernel. With `isAnonymous`, the sender address is 0.0.0.0. */
   | { readonly do: 'probe-kernel'; readonly link: number; readonly ip: Ip; readonly mac: Mac; readonly isAnonymous: boolean }
-  /** `greet` and `test-switch` find out whether the switch answers ARP from a cache (switch-cache.ts). `ip` is a living member's own. */
+  /** `greet` and `test-switch` find out whether the switch answers ARP from a cache (switch-cache.ts). `ip` is a member's own address. */
   | { readonly do: 'greet'; readonly link: number }
   | {
       readonly do: 'test-switch'

@@ -2,12 +2,12 @@
  * Decides whether this node is unhealthy enough to hand its addresses to another node.
  *
  * Health is relative. If a check fails on every node, moving addresses helps nobody: many clusters do not serve kube-proxy's health port
- * 10256 at all. So a failed check counts only while we hear a healthier node, which passes it and has no more severe fault.
+ * 10256 at all. So a failed check moves addresses only while we hear a healthier node, which passes it and has no more severe fault.
  *
  *     a check fails ── a healthier node is heard ──▶ worse ── it stays so for `sickAfterMs` ──▶ sick
  *
- * A sick node ranks last, so that a healthier one takes its addresses. A speaker that runs no checks is neither healthier nor less healthy
- * than any other.
+ * A sick node ranks later (ranking.ts), so that a healthier one takes its addresses. A speaker that runs no checks is neither healthier nor
+ * less healthy than any other.
  */
 import { CHECK_BITS, type Heartbeat } from '../wire/index.ts'
 import {
@@ -96,7 +96,7 @@ interface Failure {
 
 /** Tracks the failing checks of this node, and compares them with the heartbeats of other nodes. */
 export class Health {
-  /** What the node still waits for after a boot. It ranks last meanwhile. */
+  /** What the node still waits for after a boot. Meanwhile it reports `RanksLast`, and avoids taking addresses from serving owners. */
   bootWait: BootWait | undefined
   /** The bit mask of the checks that pass now, or undefined while the node runs no checks. */
   passes: number | undefined

@@ -48,7 +48,8 @@ export class HoldReader {
     const { common, waits, standIns } = this.#deps
     const knewAllHolds = member.heardSince < at && member.holds.differsSince === undefined
     const { changed, stopped } = member.holds.take(beat, at)
-    // Otherwise a hold that is new to us may be old. This must precede `#learn`, because `#isNewHold` reads the previous owners.
+    // If we did not know all of the member's holds, one that is new to us may be old. This must precede `#learn`, because `#isNewHold`
+    // reads the previous owners.
     if (knewAllHolds) {
       for (const address of changed) if (this.#isNewHold(address, member)) waits.noteNew(address, at)
     }

@@ -4,8 +4,8 @@
  * Up to MAX_LISTED_HOLDS holds are all listed in each heartbeat. With more, a heartbeat lists only the changes. It always carries the count and a
  * digest of all holds, so a receiver notices a missed change, and then requests the full list.
  *
- * An owner declines an address to ask the others to take it. It does so if it is no candidate any more, if it hears a candidate that the
- * operator prefers, or if its NIC lacks the route and does not hear the NIC that has it.
+ * An owner declines an address to ask the others to take it. It does so if it is no candidate any more, if it lacks its CNI agent, if it
+ * hears a candidate that the operator prefers, or if its NIC lacks the route and does not hear the NIC that has it.
  *
  * Each hold has a term: a number that decides between two owners of one address. The higher one wins (standing.ts).
  */
@@ -14,7 +14,7 @@ import type { Heartbeat, Hold } from '../wire/heartbeat.ts'
 
 /** One heartbeat lists at most this many holds. It must not exceed MAX_HOLDS of wire/codec.ts. */
 export const MAX_LISTED_HOLDS = 40
-/** Each change is repeated in this many heartbeats. */
+/** If not all holds fit into a heartbeat, each change is listed in this many. */
 const SENDS_PER_CHANGE = 3
 
 /** What a `HoldSet` stores for each address. */

@@ -15,7 +15,9 @@ const MAX_HEARD = 750
 const MIN_LEFT = 150
 /** Each further link counts as this many members in the budget: sending on it and waking up for it costs as much CPU time. */
 const MEMBERS_PER_LINK = 3
-/** All links without members together send as many heartbeats as this many links, because a node may have a hundred unused devices. */
+/**
+ * All links without members together send at most as many heartbeats as this many links, because a node may have a hundred unused devices.
+ */
 const MAX_LONELY_LINKS = 8
 
 export interface LinkLoad {

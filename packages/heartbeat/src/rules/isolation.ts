@@ -29,7 +29,7 @@ export function isIsolated(context: IsolationContext, now: number): boolean {
   // The node link is cut off. That isolates us only if some other node is still heard, because all others may be dead.
   if (isCutOff) return listStaying(context, now).length > 0
   if (gossip.isAlone?.() !== true) return false
-  // Gossip reaches nobody. The fault is ours if it has had time to meet a node that we hear, and still works there. Without heartbeats
+  // Gossip reaches nobody. The fault is ours if gossip has had time to meet a node that we hear, and still works there. Without heartbeats
   // on the node link, hearing that node is enough.
   const showsOurFault = (member: LinkMember): boolean =>
     isKnownForLong(member, now) && (nodeLink === undefined || member.beat.gossips === true)
@@ -37,8 +37,9 @@ export function isIsolated(context: IsolationContext, now: number): boolean {
 }
 
 /**
- * Whether this node is known to reach the pods of some other node than `node`. Two nodes that lose each other learn it from gossip at
- * different times, so the first one to be isolated is not necessarily worse off.
+ * Whether this node may be better off than the isolated `node`: our node link does not hear it, gossip reaches a third node, or there is no
+ * gossip. Two nodes that lose each other learn it from gossip at different times, so the first one to be isolated is not necessarily worse
+ * off.
  */
 export function hasNodeLinkBeside({ gossip, nodeLink }: IsolationContext, node: NodeId): boolean {
   return (nodeLink !== undefined && nodeLink.heardOf(node).length === 0) || gossip.isAloneWith?.(node) !== true

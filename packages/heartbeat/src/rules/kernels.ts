@@ -4,7 +4,7 @@
  * keeps its addresses for GRACE_MS (its grace), and one that has declared a restart gets a stand-in for STAND_IN_MS.
  *
  *     0               150    190    230    270    310    350 ms
- *     last heartbeat  probe  probe  probe  probe  probe  gone      An answer starts this line again.
+ *     last heartbeat  probe  probe  probe  probe  probe  lost      An answer starts this line again.
  *
  * Each answer counts against the switch's ARP limit for the silent node's port. So all speakers share one pace: the one that got the last
  * answer reports it in a heartbeat and sends the next probe, and the others probe only if that report is late.
@@ -31,7 +31,10 @@ import type { OwnLink } from './verdict.ts'
 const PROBERS = 3
 /** A kernel gets no further probe after this many in a row without an answer. */
 const MAX_UNANSWERED = 5
-/** Kernels that are silent at the same time share this many probes, which leaves room in the budget for probes of the gateway. */
+/**
+ * Kernels that are silent at the same time share this many probes, but each gets MIN_UNANSWERED. That leaves room in the budget for probes
+ * of the gateway.
+ */
 const SHARED_PROBES = 8
 
 interface ProbingLink {
@@ -184,7 +187,7 @@ export class Kernels {
 const retryMs = (member: LinkMember): number =>
   PROBE_KERNEL_AGAIN_INTERVALS * (member.kernel.answeredAt > aliveAt(member) ? unhurried(member.intervalMs) : member.intervalMs)
 
-/** Returns when the kernel counts as gone: it has missed MIN_UNANSWERED probes, and the last of them has had time to be answered. */
+/** Returns when the kernel counts as gone: it has had time to answer MIN_UNANSWERED probes, and any earlier answer is too old. */
 function goneAt(member: LinkMember): number {
   const { kernel } = member
   if (kernel.unanswered < MIN_UNANSWERED) return Number.POSITIVE_INFINITY

@@ -119,7 +119,7 @@ export class LinkRules implements LinkView {
   mayStandInFor = (member: LinkMember): boolean => this.#standIns.mayBegin(this.index, member)
   standInEndOf = (address: Ip): StandInEnd | undefined => this.#standIns.endOf(this.index, address)
 
-  /** Returns the node that answers for the address on this link, as far as this speaker knows. */
+  /** Returns the node that holds the address on this link, as far as this speaker knows. */
   linkOwnerOf(address: Ip): { readonly node: NodeId; readonly holds: HoldSet } | undefined {
     const entry = this.#common.table.get(address)
     if (this.holds.has(address)) return { node: this.#common.self.node, holds: this.holds }
@@ -216,10 +216,11 @@ export class LinkRules implements LinkView {
   }
 
   /**
-   * Returns how long the answer to a client's request must wait. It waits only after a blind takeover, which is one that this node made
-   * while it may have been cut off. The request may be the first frame after the cut, and the real owner is then heard within an interval.
-   * The price is that a true last survivor on a quiet LAN answers that one request 0.35 s late. Before it computes a wait, this method
-   * records the request as an arrived frame, which may restart the listening (reception.ts).
+   * Returns how long the answer to a client's request must wait. It waits only while our hold is `Unused` and another owner is only
+   * presumed lost, as when this node took the address while it was cut off. The request may be the first frame after the cut, and the real
+   * owner is then heard within an interval. The price is that a true last survivor on a quiet LAN answers that one request 0.35 s late.
+   * Before it computes a wait, this method records the request as an arrived frame, after which this speaker may have to listen again
+   * (reception.ts).
    */
   delayAnswer(address: Ip, now: number): number {
     const hold = this.holds.get(address)
@@ -229,7 +230,7 @@ export class LinkRules implements LinkView {
     return Math.max(0, this.reception.listeningUntil - now)
   }
 
-  /** Records that a client uses this node. Requests that were queued during a pause do not count. */
+  /** Records an answered request as a sign that a client uses this node. Requests that were queued during a pause do not count. */
   noteAnswered(address: Ip, now: number): void {
     this.#noticePause(now)
     if (now >= this.reception.listeningUntil) this.#updateHold('ClientAnswered', address)
@@ -272,7 +273,7 @@ export class LinkRules implements LinkView {
 
   /**
    * Decides all addresses again, after this speaker has become ready or the carrier has returned. An address that gossip gives us at this
-   * moment may have an owner of which we have not heard, so it is checked first.
+   * moment may have an owner of which we have not heard, so it may need a check for rivals first.
    */
   markAllDirty(): void {
     this.#isJustBack = true

@@ -62,7 +62,7 @@ export type Verdict =
   | 'AwaitsKernel' // The probes of the member's kernel have no result yet.
   | 'AwaitsWitness' // A witness has not reported yet.
   | 'AwaitsProof' // No frame has shown yet that our own link works.
-  | 'AwaitsGateway' // Most nodes are silent, so we may be the one that is cut off.
+  | 'AwaitsGateway' // So many nodes are silent that we may be the one that is cut off (side.ts).
   | 'AwaitsAnswer' // The deadline has passed, and the member gets a last request for a sign of life.
   | 'Lost' // The member counts as dead, and other nodes may take its addresses.
 
@@ -85,10 +85,13 @@ export interface LinkMember {
   heardSince: number
   /** When the member and this speaker last heard each other. It is set from the verdict `Lost` until the member is heard again. */
   lostSince: number | undefined
-  /** The member is `Lost` only because a deadline has passed without evidence. It is evaluated again when frames arrive. */
+  /**
+   * The member is `Lost` only because a deadline has passed without evidence. It is evaluated again when an interruption of ours ends, as
+   * when frames arrive after a gap.
+   */
   isPresumedLost: boolean
   /**
-   * When an interruption of our own listening or sending ended. The member's deadlines count from then, if that is later than `aliveAt`.
+   * When an interruption of our own receiving or sending ended. The member's deadlines count from then, if that is later than `aliveAt`.
    */
   awaitedSince: number
   verdict: Verdict

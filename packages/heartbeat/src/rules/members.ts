@@ -3,7 +3,7 @@
  * verdict.ts, and builds the reports about them that our own heartbeats carry.
  *
  * - A speaker without layer 2 addresses and without `--report-lost-nodes` probes no kernel, so its verdicts take the whole grace of 2 s.
- * - A member's deadlines restart only once, however often this speaker is interrupted.
+ * - A member's deadlines restart only once in each silence, however often this speaker is interrupted.
  * - The speaker reads all waiting heartbeats before each verdict and each answer to a client. Frames count from the time at which the
  *   kernel received them.
  * - A new speaker becomes a member only after it has echoed a nonce (net/lives.ts). But if its heartbeat has waited in our socket for 2 s,
@@ -44,7 +44,7 @@ import {
 } from './timing.ts'
 import { evaluateMember, type OwnLink } from './verdict.ts'
 
-/** Bounds the memory. Only speakers with the key can become members, so this limit is reached only if the key has leaked. */
+/** Bounds the memory. Only speakers with the key can become members, so this limit matters only if the key has leaked, or there is none. */
 const MAX_MEMBERS = 1_000
 /**
  * At most this many members are asked for a sign of life in a quarter of an interval. Each answer is a multicast, and when many members are

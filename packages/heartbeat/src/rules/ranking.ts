@@ -1,6 +1,6 @@
 /**
  * Orders the candidates for one address on one link. Each gets a tier, which adds up penalties from the Kubernetes objects, its health and
- * its link. The lowest tier wins, and MetalLB's order decides within a tier.
+ * its link. The lowest tier wins, and the order of `entry.candidates` decides within a tier.
  *
  * Terminating pods count only with the policy `Local`, if another candidate has a ready pod. All speakers must rank alike, so they also
  * count only while each speaker with heartbeats has `KNOWS_TERMINATING` in its gossip metadata.

@@ -8,8 +8,8 @@
  *
  * While members are overdue, probes of the gateway and the link's receive counter show whether frames arrive.
  *
- * A takeover is always announced once. The announcement is repeated only while the link is `Open` and frames arrive. Otherwise a node that
- * took addresses while cut off would mislead the clients at the moment when its cut ends.
+ * These rules never hold back the first announcement of a takeover. It is repeated only while the link is `Open` and frames arrive.
+ * Otherwise a node that took addresses while cut off would mislead the clients at the moment when its cut ends.
  *
  * A member is another interface whose heartbeats arrive on this link, and a verdict says whether it is lost. A hold says that a speaker
  * owns an address there. A "silence" here is a gap in the received frames. The link is "mute" if it receives but cannot send. link-rules.ts
@@ -70,8 +70,8 @@ export class Reception implements OwnLink {
   /** When the carrier came up, for as long as no frame has arrived since. Spanning tree blocks a new port for a while. */
   #blockedSince: number | undefined
   /**
-   * The current period of doubt: when it began, when its last interruption ended, and how long we listened before that. Interruptions that
-   * come before the listening has ended belong to the same period.
+   * The latest period in which this speaker doubted its own link: when it began, when its last interruption ended, and how long we listened
+   * before that. An interruption that comes before `listeningUntil` belongs to the same period.
    */
   #doubt = { since: LONG_AGO, resumedAt: LONG_AGO, listenedMs: 0 }
   #carrierLostAt = LONG_AGO
@@ -101,15 +101,19 @@ export class Reception implements OwnLink {
   // Results
 
   /**
-   * When the current listening began. Each interruption restarts it. Once the doubt has reached its deadline, the time listened between
-   * earlier interruptions counts too, so that a speaker that stalls often still gets to decide.
+   * Since when this speaker counts as having listened without a gap: normally the end of its last interruption. If interruptions keep
+   * coming for about `doubtMs` (timing.ts), the time listened between them counts too, so that a speaker that stalls often still gets to
+   * decide.
    */
   get listeningSince(): number {
     const { since, resumedAt, listenedMs } = this.#doubt
     return Math.min(resumedAt, Math.max(since + this.#doubtMs - this.#listeningMs, resumedAt - listenedMs))
   }
 
-  /** When the listening ends. While no frame has followed a new carrier it lasts longer, because the port may still be blocked. */
+  /**
+   * When this speaker has listened for long enough to decide. It waits longer while no frame has followed a new carrier, because the port
+   * may still be blocked.
+   */
   get listeningUntil(): number {
     const listenedAt = this.listeningSince + this.#listeningMs
     if (this.#blockedSince === undefined) return listenedAt
@@ -180,7 +184,10 @@ export class Reception implements OwnLink {
 
   // Events
 
-  /** Handles the return of the carrier. After a long loss the whole switch may have just come back, so earlier listening does not count. */
+  /**
+   * Handles the return of the carrier. After a long loss the whole switch may have just come back, so the time listened before does not
+   * count.
+   */
   noteCarrier(now: number): void {
     this.#listenAgain(now - this.#carrierLostAt < this.#doubtMs ? this.#carrierLostAt : Infinity, now)
     this.carrierSince = now
@@ -197,7 +204,10 @@ export class Reception implements OwnLink {
     if (pausedMs >= GRACE_MS) this.#cutOffAt = now
   }
 
-  /** Records that a frame of any kind has arrived, at the time `at` or later. If it ends a silence, the listening begins again. */
+  /**
+   * Records that a frame of any kind has arrived, at the time `at` or later. If it ends a gap in the frames, this speaker may have missed
+   * heartbeats, and must listen for 3.5 intervals again before it decides.
+   */
   arrived(at: number, now: number): void {
     if (at <= this.arrivedAt && this.#blockedSince === undefined) return
     const isResuming = this.#endsSilence(at)
@@ -246,7 +256,7 @@ export class Reception implements OwnLink {
       missing.push(member)
     }
     const hadGateway = now - this.#gateway.answeredAt < 2 * CHECK_GATEWAY_EVERY_MS
-    const haveProbesHadTime = missing.some((member) => !isHeard(member, now)) // Otherwise a takeover from a deaf owner would wait.
+    const haveProbesHadTime = missing.some((member) => !isHeard(member, now)) // An earlier `true` would delay a takeover from a deaf owner.
     return haveProbesHadTime && (hadGateway || hearEachOther(missing))
   }
 
@@ -315,8 +325,8 @@ export class Reception implements OwnLink {
   }
 
   /**
-   * Restarts the listening after an interruption. The time listened before it counts as at least one interval, because a speaker that ran
-   * too briefly for two ticks has still read its frames.
+   * Makes this speaker listen again after an interruption. The time listened before it counts as at least one interval, because a speaker
+   * that ran too briefly for two ticks has still read its frames.
    */
   #listenAgain(interruptedAt: number, now: number): void {
     const { since, resumedAt, listenedMs } = this.#doubt
@@ -344,7 +354,7 @@ export class Reception implements OwnLink {
 
   /**
    * Whether a frame at this time ends a gap after which we must listen again. A short gap counts only once until a member is heard again.
-   * Otherwise, on a LAN with few frames, every frame would restart the listening, and a dead neighbour would never be declared lost.
+   * Otherwise, on a LAN with few frames, every frame would postpone `listeningUntil`, and a dead neighbour would never be declared lost.
    */
   #endsSilence(at: number): boolean {
     const { members, intervalMs } = this.#link

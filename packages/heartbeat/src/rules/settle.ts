@@ -123,8 +123,9 @@ const relieves = (contest: Contest, { beat }: LinkMember): boolean =>
   beat.sick === true && isHealthier(contest.me, beat) && tierIfWell(contest, contest.me) < tierOf(contest, beat)
 
 /**
- * Whether the address stays with its owner because this node only seems healthier. It may have developed the owner's fault a moment later,
- * or its speaker may have restarted beside a healthier owner. It would soon be sick too, and the address would move again.
+ * Whether the address stays with its owner because this node is less healthy, or only seems healthier. This node may have developed the
+ * owner's fault a moment later, or its speaker may have restarted beside a healthier owner. It would soon be sick too, and the address
+ * would move again.
  */
 function staysForHealth(contest: Contest, { node, beat, holds }: LinkMember): boolean {
   const { me, entry, options } = contest

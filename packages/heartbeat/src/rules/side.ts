@@ -10,7 +10,7 @@
  * - The other one of two nodes is silent, the gateway is reliable, and our link has shown in the last 10 s that it loses frames:
  *   probes of the gateway went unanswered, and then it heard again.
  *
- * A speaker is apart, and takes addresses only with the lowest term, in these cases:
+ * A speaker is apart, and takes vacant addresses only with a low term, in these cases:
  * - A fifth of the nodes or more are missing, and a reliable gateway does not answer.
  * - There is no reliable gateway, most nodes are missing, and another node is still heard.
  *
@@ -18,7 +18,7 @@
  * lost node is forgotten after a minute. From then on, only a silent gateway keeps the holds unconfirmed.
  *
  * A member is another node's interface on this link, and a verdict says whether it is lost. A term decides between two owners of an
- * address, so an owner with the lowest one gives way when the split ends. reception.ts calls `update` in each tick.
+ * address, so an owner with a low one gives way when the split ends. reception.ts calls `update` in each tick.
  */
 
 import type { Gateway } from './gateway.ts'

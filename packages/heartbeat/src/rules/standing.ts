@@ -64,8 +64,8 @@ export class HighestTerms {
     term === FIRST_TERM || (term === TERMS.Unused && this.of(address) < FIRST_TERM)
 
   /**
-   * Returns the term of a hold after the event. `Confirmed` is always entered with a term above all others. That new term is recorded as
-   * the highest, so the caller must use the result. `term` is undefined if there is no hold yet.
+   * Returns the term of a hold after the event. `term` is undefined if there is no hold yet. An event that leads to `Confirmed` yields a
+   * term above all that are known for the address. It is recorded as the highest, so the caller must store it in the hold.
    */
   after(event: HoldEvent, address: Ip, term: number | undefined): number | undefined {
     const row: Partial<Record<Standing | 'none', Standing>> = TRANSITIONS[event]

@@ -27,16 +27,17 @@ import {
 export type SwitchTest = 'greeting' | 'decoy' | 'anonymous'
 
 /**
- * The kind stays `Unknown` if the link has no IPv4 gateway or no other speaker, if a speaker is older than 0.10, or if a leaf only
- * suppresses broadcasts.
+ * Unless a cache is proven, the kind stays `Unknown` if the link has no IPv4 gateway or no other speaker, if a speaker is older than 0.10,
+ * or if a leaf only suppresses broadcasts.
  */
 export type SwitchKind = 'Plain' | 'Caching' | 'Unknown'
 
 /** This many answered decoys prove a cache. A single answer may be the node's own, to a request that our kernel sent at the same moment. */
 const DECOYS_FOR_PROOF = 3
 /**
- * The tests stop after this many frames unless something suggests a cache: a filter may log each probe from 0.0.0.0, and a switch floods
- * each decoy.
+ * How many requests each test sends after a new member appears. They are few, because a switch floods each decoy (a request to a MAC that
+ * nobody has), and a filter may log each anonymous one (from 0.0.0.0). Only decoys go on beyond this number, while a missing greeting or an
+ * answered decoy suggests that the switch has an ARP cache.
  */
 const MAX_TESTS = { decoy: 3, anonymous: 5 } as const
 /** A greeting expires once two further ones are missing, because a virtual machine may move to another leaf. */
@@ -60,7 +61,7 @@ export class SwitchCache {
   /** Counts the chosen targets, so that the members take turns. */
   #turn = 0
   #answeredDecoys = 0
-  /** Whether a request from 0.0.0.0 was answered behind a proven cache. That ends the test requests. */
+  /** Whether a request from 0.0.0.0 was answered behind a proven cache. No decoy or anonymous request follows then. */
   #passesAnonymous = false
   /** The member for which the cache has just answered. The next test asks for this member again. */
   #cached: LinkMember | undefined
@@ -89,7 +90,9 @@ export class SwitchCache {
     return this.#passesAnonymous
   }
 
-  /** Restarts the tests for a speaker that has just started. It needs our greeting, and it may be the first one behind another leaf. */
+  /**
+   * Restarts the switch tests for a speaker that has just started. It needs our greeting, and it may be the first one behind another leaf.
+   */
   noteNewMember(): void {
     this.#sent = { decoy: 0, anonymous: 0 }
     this.#round.pauseMs = FIRST_SWITCH_TEST_PAUSE_MS

@@ -66,7 +66,7 @@ export const WITNESS_FRESH_INTERVALS = 1.4
 /** Without a witness, a frame that arrives this long after a silence began proves that our own link works. */
 export const ARRIVAL_PROVES_AFTER_INTERVALS = 2
 /**
- * Returns how long a speaker may doubt its own link. The doubt ends before gossip could declare a node dead. A link without any frame is
+ * Returns how long a speaker may doubt its own link. This time ends before gossip could declare a node dead. A link without any frame is
  * then taken for a quiet LAN. It counts as cut off by then, so its takeovers get the lowest term.
  */
 export const doubtMs = (intervalMs: number): number => Math.min(14 * unhurried(intervalMs), LONGEST_DOUBT_MS)
@@ -123,9 +123,12 @@ export const CONFIRMED_AFTER_INTERVALS = 15
 
 // Health
 
-/** A node without forwarding is sick after this time. The check runs every 2 s, so all nodes notice a common fault before one is sick. */
+/**
+ * A node without forwarding is sick after this time beside a healthier one. The check runs every 2 s, so all nodes notice a common fault
+ * before one is sick.
+ */
 export const FORWARDING_FAILURE_DELAY_MS = 6_000
-/** A failing kube-proxy or a stale watch cache is reported after this time. A booted node without Service rules then ranks last. */
+/** A failing kube-proxy or a stale watch cache is reported after this time. A booted node without Service rules may then be sick. */
 export const PROXY_FAILURE_DELAY_MS = 30_000
 /**
  * A node whose kube-proxy has worked before is sick only after this time, because the kernel's rules keep serving through a restart, an
@@ -161,9 +164,9 @@ export const STAND_IN_MS = 60_000
 /** A client caches an accepted answer for longer than this. If it asks repeatedly within this time, it is ignoring our answers. */
 export const REPEATED_WITHIN_MS = 10_000
 
-// The switch
+// The tests that show whether the switch answers ARP from a cache (switch-cache.ts)
 
-/** The first pause between rounds of switch tests, which applies again after a new member appears. Later pauses are longer. */
+/** After a new member appears, the next round of switch tests is due this long after the last. Each round then quadruples the pause. */
 export const FIRST_SWITCH_TEST_PAUSE_MS = 500
 /** The pause between rounds of switch tests grows up to this time. */
 export const SWITCH_TESTS_EVERY_MS = 60_000
@@ -187,11 +190,11 @@ export const BETWEEN_BURSTS_MS = 5
 export const REQUEST_LIST_AFTER_INTERVALS = 1.5
 /** The request for a member's full list of holds is repeated after this time. */
 export const REQUEST_LIST_EVERY_INTERVALS = 5
-/** We wait this long for a living member's full list of holds before we take any address. */
+/** We wait up to this long for a living member's full list of holds before we take any address. */
 export const AWAIT_LIST_INTERVALS = 10
 /**
- * We wait this long for a member's list before we confirm a hold or announce it again, because the list may have a better hold. We answer
- * clients meanwhile.
+ * We wait up to this long for a member's list before we confirm a hold or announce it again, because the list may have a better hold. We
+ * answer clients meanwhile.
  */
 export const AWAIT_BETTER_HOLDS_MS = 10_000
 /** A relayed member counts as alive for this long. The witness relays its holds in each interval, so one repetition may be lost. */
@@ -205,7 +208,10 @@ export const AWAIT_SUCCESSOR_INTERVALS = 10
 export const AWAIT_PORTS_INTERVALS = 7
 /** Once an address's former owner is heard again, it gets this long to listen and to take the address back. */
 export const AWAIT_FORMER_OWNER_INTERVALS = 10
-/** A node whose kube-proxy or CNI is not ready lets others go first for this long. A leaving owner keeps answering for a second. */
+/**
+ * A node without its CNI agent lets others go first for this long. So does one that waits for kube-proxy, if the owner is leaving: that
+ * owner keeps answering for up to a second.
+ */
 export const AWAIT_PROXY_MS = 500
 /** A link lets other candidates go first for this long if its replies to clients would leave through another link. */
 export const AWAIT_ROUTE_MS = 700
@@ -222,7 +228,10 @@ export const EARLY_ANNOUNCEMENT_MS = 500
 export const CORRECT_WITHIN_MS = 3_000
 /** Failbacks happen in batches this far apart, because each move costs every speaker some work. */
 export const BETWEEN_FAILBACKS_MS = 100
-/** The periodic resync decides all addresses again within this time, because a decision can change with time alone. */
+/**
+ * The periodic resync aims to decide all addresses again within this time, because a decision can change with time alone. With thousands of
+ * addresses it takes longer (agenda.ts).
+ */
 export const SETTLE_ROUND_MS = 2_000
 
 // Announcements

@@ -38,7 +38,7 @@ type Testimony = 'HearsIt' | 'KernelAnswers' | 'Denies' | 'Pending'
 
 /** This speaker's side of a possible network split (side.ts). */
 export interface OwnSide {
-  /** Most nodes are silent, and no gateway answers steadily. */
+  /** At least half of the nodes are silent, and no gateway answers steadily. */
   readonly isOutnumbered: boolean
   /** Nodes are missing, and the clients seem to be with them. */
   readonly isApart: boolean

@@ -168,8 +168,8 @@ export class Waits {
   }
 
   /**
-   * Forgets expired waits. The wait for other ports counts from the start of our listening, because our own port may open long after its
-   * carrier.
+   * Forgets expired waits. The wait for other ports counts from when we began to listen (reception.ts), because our own port may open long
+   * after its carrier.
    */
   tick(now: number): void {
     const { intervalMs, reception } = this.#link
@@ -185,8 +185,8 @@ export class Waits {
   }
 
   /**
-   * Whether a failback is due: the address is still new, or this node has been stable for the failback delay and the batch has room. Asking
-   * uses up a place in the batch.
+   * Whether a failback is due: the address is still new, or this node has been stable for the failback delay and the batch has room. In the
+   * second case, this call uses up a place in the batch.
    */
   #mayFailBack({ entry: { address }, options }: Contest, { other }: Step, now: number): boolean {
     if (now < (this.#newUntil.get(address) ?? LONG_AGO)) return true

@@ -113,7 +113,10 @@ export interface Hold {
   readonly declined: boolean
   /** The sender held the address until a moment ago, and no longer does. */
   readonly stopped: boolean
-  /** The sender answers with the MAC of this absent node. The digest omits this field, so it may change only together with the term. */
+  /**
+   * The sender answers with the MAC of this absent node. The digest omits this field, so receivers may miss a change of it until the term
+   * changes too.
+   */
   readonly standsInFor?: NodeId | undefined
 }
 

@@ -1,8 +1,8 @@
 /**
  * Sends the announcements (gratuitous ARP and its IPv6 equivalent) when rules/announcement-schedule.ts and rules/refresh.ts say so.
  *
- * An address is announced in several rounds, of one to three frames each. The link's router also gets an ARP or NDP request that is sent
- * from the address, and its answer acknowledges the move (rules/router-requests.ts). Links are identified by name.
+ * An address is announced in several rounds, of one to three frames each. A router in its subnet also gets an ARP or NDP request that is
+ * sent from the address, and its answer acknowledges the move (rules/router-requests.ts). Links are identified by name.
  */
 import { familyOf, type Ip } from '@clarion/inet'
 import type { Link } from '@clarion/link/rules'
@@ -25,14 +25,14 @@ import type { QuestionOptions, Questions } from './questions.ts'
 
 /** Periodic refreshes may use this share of a link's budget for repetitions. */
 const REFRESH_SHARE = 1 / 4
-/** One refresh of an address takes this many frames. */
+/** One refresh of an address takes up to this many frames. */
 const REFRESH_FRAMES = 2
 const NOT_DUE = Number.POSITIVE_INFINITY
 
 export interface AnnouncementOptions extends Pick<QuestionOptions, 'clock' | 'port'> {
   readonly budget?: AnnouncementBudget
   readonly maxRouterEntries?: RouterFacts['maxEntries']
-  /** Each address is announced again within this period. If it is undefined, addresses are announced only after events. */
+  /** The period in which each address should be announced again. If it is undefined, addresses are announced only after events. */
   readonly refreshMs?: number | undefined
   /**
    * Whether announcements may be repeated on the link. If not, only their first frame is sent, because we may not have heard a better
@@ -41,7 +41,10 @@ export interface AnnouncementOptions extends Pick<QuestionOptions, 'clock' | 'po
   readonly mayRepeat?: (link: string) => boolean
   /** Whether no EVPN leaf with a cache lies between the nodes of the link. Its router then gets no router solicitations. */
   readonly isPlain?: (link: string) => boolean
-  /** Whether a link without an address can probe the router from DUMMY_IP. Otherwise it must probe from 0.0.0.0. */
+  /**
+   * Whether the link has no IPv4 address, and its router answers probes from the placeholder DUMMY_IP (neighbour.ts). Such a link otherwise
+   * probes from 0.0.0.0.
+   */
   readonly answersDummy?: (link: string, router: Ip) => boolean
   readonly onAnnounced: (address: Ip, link: string) => void
 }
@@ -76,13 +79,19 @@ export class Announcements {
     if (this.#mayAnnounce(link, address)) this.schedule.start(link, address)
   }
 
-  /** Announces the address again in all rounds, because clients may have cached a wrong MAC. Without a `link`, it does so on all links. */
+  /**
+   * Announces the address again in all rounds, because clients may have cached a wrong MAC. Without a `link`, it does so on all links. The
+   * schedule calls this a reminder: unlike after a takeover, the first frame may wait for the port's ARP budget.
+   */
   repeat(address: Ip, link?: string): void {
     for (const name of this.#listLinks(address, link)) this.schedule.remind(name, address)
     this.sendSoon()
   }
 
-  /** Announces the address in one more round. Where it is being announced anyway, its next round serves for that. */
+  /**
+   * Announces the address in one more round, with the frames of a first round, which the schedule calls a correction. Where the address is
+   * being announced anyway, its next round serves for that.
+   */
   repeatOnce(address: Ip, link?: string): void {
     for (const name of this.#listLinks(address, link)) this.schedule.correct(name, address, this.#options.clock.now())
     this.sendSoon()
@@ -138,7 +147,11 @@ export class Announcements {
     else if (socket.send(encodeAnnouncement(due, socket.link.mac))) this.#options.onAnnounced(address, link)
   }
 
-  /** Probes the router from the node's own address. If it answers, the requests that it has not acknowledged are sent again. */
+  /**
+   * Probes the router from the node's own address or DUMMY_IP. If it answers, the requests that it has not acknowledged are sent again. If
+   * it keeps ignoring an address, it is also probed from our own address in that prefix, because it may merely lack the prefix
+   * (rules/router-prefixes.ts). The answers to those probes arrive in `acknowledge`.
+   */
   async #probeRouter(link: string, router: Ip): Promise<void> {
     const sender = this.#options.answersDummy?.(link, router) ? DUMMY_IP : undefined
     const answers = await this.#questions.whoHas([router], link, sender)

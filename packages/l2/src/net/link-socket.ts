@@ -1,6 +1,6 @@
 /**
- * The responder's packet sockets. A filter in the kernel passes only the frames that concern our addresses, so other traffic costs this
- * process nothing.
+ * The responder's packet sockets. A filter in the kernel passes only the frames that concern our addresses or those being probed, so other
+ * traffic costs this process nothing.
  */
 import type { Family, Ip, Mac } from '@clarion/inet'
 import type { Clock, FrameDrop, FrameMatch, OpenPacketSocket, PacketSocket } from '@clarion/link/net'

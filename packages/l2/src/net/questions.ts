@@ -17,7 +17,9 @@ import { isReady, type LinkSocket, type ResponderView } from './link-socket.ts'
 
 /** One call probes at most this many addresses, because a switch may shut down a port that sends more requests. */
 export const PROBES_AT_ONCE = 100
-/** How long a probe for conflicts waits for answers. A new address is announced only after this time. */
+/**
+ * How long a probe for conflicts waits for answers. If the caller checks an address before announcing it, that takes at least this long.
+ */
 export const CONFLICT_MS = 200
 
 /** For each address, the MACs that have answered, each with its link. An address without an answer has no entry. */
@@ -64,8 +66,8 @@ export class Questions {
   }
 
   /**
-   * Finds the other machines that have these addresses, with probes whose answers no client receives. NDP proxies do not count, because
-   * clients prefer this node's answer. A switch's cache does not count either, but another link of this node does. The addresses in
+   * Finds the other machines that have these addresses, with probes whose answers normally reach no client. NDP proxies do not count,
+   * because clients prefer this node's answer. A switch's cache does not count either, but another link of this node does. The addresses in
    * `ofHosts` are requested as a client would, because a host may give up its address after a probe from 0.0.0.0. `signature` lets other
    * speakers recognize the probe as a speaker's. Without a `link`, all links are probed.
    */

@@ -1,14 +1,15 @@
 /**
  * Decides which announcements are due on which link. After a takeover an address is announced in five rounds, at 0, 1.1, 2.2, 3.3 and 4.4 s
- * (announcement.ts has the frames of each). Its router also gets a request until it answers (router-requests.ts).
+ * (announcement.ts has the frames of each). Its router also gets a request from the address, which is repeated for up to a minute until it
+ * answers (router-requests.ts).
  *
  * Switches guard themselves against storms, so every link has two rate limits. The first frame of each address, which is the one that moves
  * clients, goes at the takeover rate, and all other frames share a lower rate. If frames must wait, addresses that another machine has
  * claimed get their first frame before the others. Then come the requests to the router, the first updates for other EVPN leaves, and last
  * the frame that has waited longest.
  *
- * While only a few addresses are being announced, the link also stays below the limit of ARP inspection: all frames but the first wait for
- * room in the port's budget, which they share with probes.
+ * While only a few addresses are being announced, the link also stays below the limit of ARP inspection: IPv4 frames other than the first
+ * of a takeover wait for room in the port's budget, which they share with probes.
  *
  * Another machine "claims" an address by using it in an ARP or NDP frame. An "update" is the form of announcement that an EVPN switch (a
  * leaf) passes on to the other leaves. This file only plans: net/announcements.ts calls `due`, and sends the frames.
@@ -94,14 +95,14 @@ export interface AnnouncementSchedule {
   acknowledge(link: string, router: Ip, address: Ip, now: number): boolean
   /** Handles the router's answer to a `router-probe`: the requests that it has not acknowledged are sent again. */
   hearRouter(link: string, router: Ip, now: number): void
-  /** Ends the requests to every router of the link that is not among `gateways`. */
+  /** Stops telling a router of our takeovers (router-requests.ts) once it is no longer among the link's `gateways`. */
   keepRouters(link: string, gateways: readonly Ip[]): void
   listIgnored(): readonly IgnoredRequest[]
   stop(link: string, address: Ip): void
   stopLink(link: string): void
   /**
-   * Returns the frames to send now, and counts them as sent. A link that may not repeat sends only the requests to its router, and the first
-   * frame of each announcement, refresh or correction.
+   * Returns the frames to send now, and counts them as sent. A link that may not repeat sends only `router-probe` frames, and the first
+   * frame of each announcement, refresh or correction. A `router-request` counts as a repetition, and is skipped.
    */
   due(now: number, mayRepeat?: (link: string) => boolean): readonly DueAnnouncement[]
   /** Returns when to call `due` next, which may be in the past. Returns undefined if nothing is waiting. */

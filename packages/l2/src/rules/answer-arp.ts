@@ -6,7 +6,7 @@ import { includes, type Table } from './table.ts'
 /** Why an ARP frame was not answered. The same value appears in the log field and in the metric label. */
 export type AnswerDrop =
   | 'arp-not-a-request'
-  | 'arp-not-sent-to-us' // neither broadcast nor to an address of this node
+  | 'arp-not-sent-to-us' // neither broadcast nor to the MAC of the link or of a port
   | 'arp-sent-by-us' // our own announcement, sent back by the network
   | 'arp-sender-not-a-host' // a multicast or zero MAC, so the answer would go to many hosts
   | 'arp-announces' // a gratuitous ARP, which needs no answer: a leaving owner must not answer its successor

@@ -6,7 +6,7 @@ import { includes, type Table } from './table.ts'
 /** Why a solicitation was not answered. */
 export type NdpAnswerDrop =
   | 'ndp-not-a-solicitation'
-  | 'ndp-not-sent-to-us' // neither to a group nor to the link's own address
+  | 'ndp-not-sent-to-us' // neither to a group nor to the link's own MAC
   | 'ndp-sender-not-a-host' // a multicast or zero MAC, so the answer would go to many hosts
   | 'ndp-not-announced'
   | 'ndp-announced-on-other-links'

@@ -30,7 +30,7 @@ export const PROBE_MS = 300
 /** The pause before the router is probed. It doubles with each probe, up to LONGEST_BACKOFF_MS. */
 const FIRST_BACKOFF_MS = 200
 const LONGEST_BACKOFF_MS = 8_000
-/** An unacknowledged request is repeated for this long after its takeover. */
+/** An unacknowledged request is repeated for this long after the takeover or correction that caused it. */
 const REPEAT_FOR_MS = 60_000
 /** A Linux router forgets an unused entry after this time (gc_stale_time). */
 const ENTRY_LASTS_MS = 60_000

@@ -10,7 +10,7 @@ import { type Arp, type ArpDrop, arpAt, putArp } from './arp.ts'
 import { putMac } from './put-mac.ts'
 import { repeatedMacAt } from './repeated.ts'
 
-/** An ARP packet in its Ethernet frame. The Ethernet source is left out, because no decision about a received frame depends on it. */
+/** An ARP packet in its Ethernet frame. The Ethernet source is left out, because answering a request does not need it. */
 export interface ArpFrame {
   readonly destination: Mac
   readonly arp: Arp

@@ -1,6 +1,6 @@
 import { MAC_LENGTH, type Mac } from '@clarion/inet'
 
-/** Writes a MAC's six bytes at the offset. It allocates no array, because every answer has four MACs. */
+/** Writes a MAC's six bytes at the offset. It allocates no array, because every ARP answer has four MACs. */
 export function putMac(b: Uint8Array, offset: number, mac: Mac): void {
   for (let i = 0; i < MAC_LENGTH; i++) {
     b[offset + i] = (nibble(mac.charCodeAt(3 * i)) << 4) | nibble(mac.charCodeAt(3 * i + 1))

@@ -11,7 +11,7 @@ import { Proxies } from './proxies.ts'
 
 export type AnswererKind =
   | 'Own' // a link of this node, or a port of its bond
-  | 'Rival' // a speaker that is not part of our election on this link (rivals.ts)
+  | 'Rival' // a speaker that is not part of our election on this link, or an unknown MAC that may be one (rivals.ts)
   | 'Counted' // a speaker whose heartbeats say that it holds the address, or whose holds we do not all know
   | 'Node' // the kernel of another node, which has the address on an interface
   | 'Proxy' // a machine that answers for every address
@@ -27,7 +27,7 @@ export interface Answerer {
 
 /**
  * The MACs that have answered for the node addresses of other speakers on one link. They are the only way to identify a speaker that sends
- * neither heartbeats nor gossip metadata.
+ * no heartbeats, gossip metadata or signed probes.
  */
 interface Neighbours {
   /** The node's name for each MAC, or undefined for a speaker whose node name is not known. */
@@ -64,7 +64,8 @@ export class Answerers {
   }
 
   /**
-   * Whether the node is outside our election: neither heartbeats on this link nor MetalLB's gossip election arbitrate between it and us.
+   * Whether the node is outside our election: neither heartbeats on this link nor MetalLB's gossip election arbitrate between it and us. A
+   * node that has just left gossip does not count as outside.
    */
   isUncounted(node: string, link: number, mac?: Mac): boolean {
     const { speakers, election, ids, sendsHeartbeats } = this.#facts

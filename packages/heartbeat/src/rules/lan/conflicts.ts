@@ -1,8 +1,9 @@
 /**
  * Detects IP conflicts: other machines that answer for an address of this cluster, such as a printer, a host with a static address, or a
- * node that has it on an interface. A new address is probed before it is announced, and all others afterwards. The pool's annotation
- * clarion.dev/conflict decides what follows. Without it we only warn, except that we yield the address of the node's own gateway, because
- * the whole LAN depends on that.
+ * node that has it on an interface. A new address is probed before it is announced, and all others afterwards. But while this speaker or a
+ * gossip member sends no heartbeats, any answer could be a speaker's. Then only the gateway's address is probed first, or gets a new
+ * conflict. The pool's annotation clarion.dev/conflict decides what follows. Without it we only warn, except that we yield the address of
+ * the node's own gateway, because the whole LAN depends on that.
  *
  *     taken ── first time ──▶ probed, 200 ms ──▶ announced ── 5 s ──▶ probed again by unicast, while another machine answers
  *       └───── had before ──▶ announced ── 5 s ──▶ probed
@@ -62,7 +63,10 @@ export class ConflictCheck {
     this.#deps = deps
   }
 
-  /** Checks the address again after its table entry has changed, because its pool may now have another conflict policy. */
+  /**
+   * Checks a conflict or a held gateway address again after its table entry has changed, because its pool may now have another conflict
+   * policy.
+   */
   applyEntry(address: Ip, now: number): void {
     const isHeldGateway = this.#yieldsToGateway(address) && this.#deps.election.holdsOn(address).length > 0
     if (this.#conflicts.has(address) || isHeldGateway) this.#probe('claimed', address, now)
@@ -120,7 +124,10 @@ export class ConflictCheck {
     return reported.find((mac) => speakers.nodeOf(mac) === undefined)
   }
 
-  /** Reacts to another machine that uses one of our addresses: defends the address in a known conflict, and otherwise probes it. */
+  /**
+   * Reacts to another machine that uses one of our addresses: applies the policy `defend` in a known conflict, and otherwise may queue a
+   * probe.
+   */
   checkLanClaim(address: Ip, lanClaimant: Answerer, isAnswer: boolean, now: number): void {
     const { answerers, knowsSpeakers } = this.#deps
     if (!canConflict(lanClaimant)) return
@@ -159,7 +166,7 @@ export class ConflictCheck {
    */
   #yieldsToGateway = (address: Ip): boolean => this.#deps.links.isGateway(address) && this.#policyOf(address) === 'yield'
 
-  /** Queues a probe, and returns the time by which its answers will certainly have arrived. */
+  /** Queues a probe, and returns the time by which its answers should have arrived, with a wide margin. */
   #probe(check: Check, address: Ip, now: number): number {
     const { probes } = this.#deps
     const at = now + WAITS_MS[check]

@@ -21,7 +21,7 @@ export interface LanEntry {
 
 /** What gossip and the list of speaker pods know about the other speakers. */
 export interface KnownSpeakers {
-  /** Whether gossip reaches no other speaker. */
+  /** Whether gossip is on, and has no other member. */
   readonly isAlone: boolean
   /** `own` is this speaker's address in the list of speaker pods. */
   readonly listed: { readonly own?: Ip | undefined }
@@ -70,7 +70,7 @@ export interface LanFacts {
   readonly links: OwnLinks
   /** Whether this speaker sends heartbeats. */
   readonly sendsHeartbeats: boolean
-  /** Whether all speakers send heartbeats, so that their MACs are known. */
+  /** Whether this speaker and all gossip members send heartbeats, so that their MACs are known. */
   readonly knowsSpeakers: () => boolean
   /** Whether a speaker with another gossip key exists. Any unknown MAC could then be that speaker's. */
   readonly hasStrangers: () => boolean

@@ -13,7 +13,7 @@
  *     a test of the switch                                     6 frames
  *
  * Two announcements a second get through even while probes fill the budget. After a takeover of so many addresses that it has exceeded the
- * limit anyway, nothing waits for this budget.
+ * limit anyway, its announcements and checks do not wait for this budget.
  *
  * The budget is a count of the frames sent in the last second. Probes of the rules in this folder are queued with `want`, and leave through
  * `takeDue`. Other frames are sent by their callers, which ask `take` or `roomAt` first. Kernel probes test whether a silent speaker's node
@@ -27,7 +27,7 @@ export type Scope = number | 'all'
 
 /**
  * The purposes of probes, from the highest priority to the lowest, each with its pace (a key of PROBE_SPACING_MS). A pace sets the spacing
- * and the batch size. Only `routine` waits for the budget.
+ * and the batch size. Only `routine` waits for the budget, and `taken` may slow down to it (`#paceOf`).
  */
 const PACES = {
   new: 'new', // No speaker has answered for the address yet.
@@ -144,7 +144,8 @@ export class Probes {
 
   /**
    * Returns when a follow-up announcement may be sent. It gets the higher limit after a failure, when probes of the dead node fill most of
-   * the budget. At other times it leaves room, because our own kernel may have to answer such probes.
+   * the budget. At other times it leaves room, because our own kernel may have to answer such probes. It does not wait if more than FEW
+   * frames were just sent.
    */
   #followUpAt(scope: Scope): number {
     const frames = this.#sent.filter((sent) => sent.scope === scope || sent.scope === 'all')

@@ -2,7 +2,7 @@
 import type { Ip, Mac } from '@clarion/inet'
 import { PROXY_CONCLUSION_LASTS_MS } from '../timing.ts'
 
-/** A machine that answers for the addresses of more Services than this counts as a proxy. */
+/** A machine that answers for the addresses of more Services than this counts as a proxy, unless it has announced one of ours. */
 const MAX_SERVICES_OF_HOST = 2
 const MAX_MACHINES = 1_000
 

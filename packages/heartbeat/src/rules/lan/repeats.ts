@@ -1,10 +1,10 @@
 /**
- * The only place that decides to announce an address again. The election, rivals, verification and gossip only say that clients may have
- * cached a wrong MAC. While a foreign host is known to have the address, it is announced again only if its pool has the policy `defend`.
+ * The only place in this package that decides to announce an address again. The election, rivals, verification and gossip only say that
+ * clients may have cached a wrong MAC. While a foreign host is known to have the address, it is announced again only if its pool has the
+ * policy `defend`.
  *
  * A node announces its addresses again when a carrier, a member, the gateway or any frame is back, when its MAC changes, when a member that
- * does not hear it has announced them, and when gossip loses a speaker whose heartbeats do not arrive. With thousands of addresses, those
- * that clients have just requested go first (requested.ts).
+ * does not hear it has announced them, and when gossip loses a speaker whose heartbeats do not arrive.
  *
  * To "correct" is to announce against another node of this cluster. To "defend" is to announce against a machine that sends no heartbeats.
  * A member is another interface that sends heartbeats on the link.

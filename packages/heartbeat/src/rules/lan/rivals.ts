@@ -8,8 +8,8 @@
  *                                no answer └── OtherSpeakerAnswers ◀───────────── after the yield delay ─────┘
  *
  * A rival must be known to be a speaker: by gossip's metadata, heartbeats, a signed probe, or its node address. A printer or a proxy is no
- * rival. An address is checked before we answer if it seems vacant while a living candidate is not heard, or if the kernel of its previous
- * owner still answers.
+ * rival. But while a speaker with another gossip key exists, any unknown MAC counts as one. An address is checked before we answer if it
+ * seems vacant while a living candidate is not heard, or if the kernel of its previous owner still answers.
  *
  * To "hold" an address is to own it on this link. A "silence" (silences.ts) is a reason not to answer for a held address; the diagram shows
  * the two that this file sets. A "claim" is another machine's announcement. A "sample" is the periodic probe of a few addresses in turn.
@@ -243,8 +243,8 @@ export class RivalPolicy {
   }
 
   /**
-   * Whether it is worth breaking the connections of clients that already use the rival. It is only if the rival is cordoned, has only
-   * terminating pods, or may not reach the pods because gossip has lost it.
+   * Whether it is worth breaking the connections of clients that already use the rival. It is only if the rival ranks late, as after a
+   * cordon, or may not reach the pods because gossip has lost it.
    */
   #mayServeBetter(address: Ip, { node }: Answerer): boolean {
     const { speakers, election, ids } = this.#deps

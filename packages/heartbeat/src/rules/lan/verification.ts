@@ -102,7 +102,10 @@ export class TakeoverCheck {
     }
   }
 
-  /** A takeover is verified if the owner has answered, and nobody else. Otherwise it is checked again, and a wrong answer is reported. */
+  /**
+   * A takeover is verified if the owner has answered, and nobody else. Otherwise it is checked again, up to MAX_CHECKS, and a wrong answer
+   * is reported.
+   */
   #evaluate(address: Ip, takeover: Takeover, answers: ProbeAnswers, now: number): void {
     const { answerers, left, ids } = this.#deps
     const linkOwner = ids.nameOf(takeover.linkOwner)
