@@ -25,7 +25,7 @@ interface Connection extends Pick<ControllerHost, 'cluster' | 'client' | 'wallNo
   readonly review?: (token: string) => Promise<MetricsReview>
   /** Releases the Lease, after the writes in progress have ended. */
   readonly releaseLease: () => Promise<void>
-  /** Returns `LeaseNotReached` for the readiness probe while the Lease cannot be read. */
+  /** Returns `LeaseNotReached` for the readiness probe after several requests for the Lease in a row have failed. */
   readonly checkLease: () => readonly string[]
 }
 
@@ -100,7 +100,7 @@ export function connectServer(program: Program, client: ApiClient): Context {
     mayWrite: leader.whyNotWrite,
     writeWithin: leader.writeWithin,
   })
-  // The Lease is released only if no write can still be applied, so every effect passes this counter.
+  // The Lease is released only if no write can still be applied, so every effect of `cluster.perform` passes this counter.
   const writes = countOpenWrites((effect) => cluster.perform(effect), leader.writeWithin, clock)
   const connection: Connection = {
     cluster: { ...cluster, perform: writes.perform },

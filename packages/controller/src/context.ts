@@ -25,7 +25,7 @@ export interface ControllerHost {
 export interface HostContext extends ControllerHost {
   readonly lbClass: string | undefined
   readonly leads: () => boolean
-  /** Writes a status or an event without waiting for the result, and logs a failure. */
+  /** Writes a status or an event without waiting for the result. It logs a failure, except a refusal, which the cluster's client logs. */
   readonly perform: (effect: Effect) => void
   /** Whether another program announces the addresses. */
   readonly isLeftToOthers: () => boolean

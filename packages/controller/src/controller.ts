@@ -10,7 +10,7 @@ import { openProgram } from './program.ts'
 import { startController } from './start-controller.ts'
 import { runWebhooks } from './webhook/run-webhooks.ts'
 
-/** Runs until `stop` is aborted. Every replica runs all parts, and leadership gates only their writes. */
+/** Runs until `stop` is aborted. Leader and standby run the same parts, and each part asks for the leadership where it needs it. */
 export async function runController(flags: ControllerFlags, warnings: readonly string[], stop: AbortSignal): Promise<void> {
   const context = await connectCluster(await openProgram(flags, warnings, stop))
   const { cluster, use } = context

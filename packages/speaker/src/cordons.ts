@@ -1,7 +1,7 @@
 /**
  * Helps both threads to process a cordon cheaply. A table entry lists the nodes that may announce an address (`candidates`), and those of
- * them that are neither cordoned nor unavailable (`lasting`). So one cordon changes every entry, and on 1,000 nodes that must not cost as
- * much as a new table.
+ * them that are neither cordoned nor unavailable (`lasting`). So one cordon can change every entry, and on 1,000 nodes that must not cost
+ * as much as a new table.
  *
  * packed-table.ts uses this file to send less, and the worker's candidate-table.ts to decide less. A link owner is the node that answers
  * for an address on one interface's LAN.

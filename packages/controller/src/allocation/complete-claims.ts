@@ -29,7 +29,7 @@ export interface ClaimCompletionOptions {
 }
 
 export interface ClaimCompletion {
-  /** Must be called when the claim of this address is created or changed. */
+  /** Must be called when the claim of this address is created, changed or deleted. */
   note(address: Ip): void
   /** Checks all claims again. It must be called when this controller becomes the leader. */
   lead(): void
@@ -64,7 +64,7 @@ export function createClaimCompletion(options: ClaimCompletionOptions): ClaimCom
     schedulePass(done.includes(false) ? RETRY_MS : PASS_INTERVAL_MS)
   }
 
-  /** Writes one claim. Returns false after a failure that other claims would meet too, so that the next pass waits longer. */
+  /** Writes one claim. Returns false after a failure that other claims may meet too, so that the next pass waits longer. */
   const complete = async (address: Ip): Promise<boolean> => {
     if (isStopped || !leads()) return true
     incomplete.delete(address) // If the claim changes during the write, `note` adds it again.

@@ -1,6 +1,6 @@
 /**
- * Ends cooldowns, in which a released address is kept for its former Service. One timer serves all of them. A cooldown ends when its time is over, or a moment after its
- * pool was deleted or stopped having a cooldown.
+ * Ends cooldowns, in which a released address is kept for its former Service. One timer serves all of them. A cooldown ends when its time
+ * is over, or early if its pool is gone, no longer has cooldowns, or has too many (`cooldownsToEnd` in core).
  */
 import type { Refusals } from '@clarion/cluster'
 import {

@@ -2,7 +2,10 @@ import type { Decision, ServiceKey } from '@clarion/core'
 
 type Listener = (key: ServiceKey, decision: Decision) => void
 
-/** Keeps the last allocation decision for each existing Service. Listeners hear only of decisions that would read differently in the log. */
+/**
+ * Keeps the last allocation decision for each existing Service. Listeners hear of a decision only if its kind, IPs or refusal differ from
+ * the last one. Granted and Kept count as the same kind.
+ */
 export class Decisions {
   readonly #last = new Map<ServiceKey, Decision>()
   readonly #listeners: Listener[] = []

@@ -85,7 +85,7 @@ export function createForeignWrites({ index, lbClass, clock, report, changed }: 
     planned(key, decision, effects) {
       awaitingWrites.delete(key)
       if (!suspects.has(key)) return
-      // While the other allocator is active we write nothing, so each further suspect counts at once, and keeps it active.
+      // While the other allocator is active we change no status, so each further suspect counts at once, and keeps it active.
       const isWithheld = decision.decision === 'Refused' && decision.refusal.why === 'OtherAllocatorActive'
       if (isWithheld) confirmSuspect(key)
       else if (canConfirmSuspicion(effects)) awaitingWrites.add(key)

@@ -13,12 +13,15 @@ export interface OverwrittenOptions {
   readonly services: ReadonlyMap<ServiceKey, ServiceView>
   /** Queues the Service when its back-off is over. */
   readonly requeue: (key: ServiceKey) => void
-  /** Is called once for each Service that another program keeps overwriting, with the event to record. */
+  /** Is called with the event to record, once for each series of writes that another program undoes. */
   readonly report: (effect: WriteStatus, event: RecordEvent) => void
 }
 
 export interface Overwritten {
-  /** Returns the planned effects to perform now: all of them, none if the controller gives in, or undefined during the back-off. */
+  /**
+   * Filters the planned effects of one Service. Returns them unchanged, unless they repeat a write that another program keeps undoing. It
+   * then returns undefined while that write backs off, or an empty list if only the annotation is missing, which is not written again.
+   */
   admit(effects: readonly Effect[]): readonly Effect[] | undefined
   /** Counts a successful write, so that repetitions of it are recognised. */
   done(effects: readonly Effect[]): void
@@ -32,7 +35,7 @@ export function createOverwritten({ clock, services, requeue, report }: Overwrit
       const status = findSoleStatusWrite(effects)
       const service = status && services.get(status.service)
       if (status === undefined || service === undefined) return effects
-      // If the IPs are right, only the annotation is missing. Such a repair has no `again`, so it is given up in place of being delayed.
+      // If the IPs are right, only the annotation is missing. Without `again`, `Repairs` gives such a write up instead of delaying it.
       const showsAddresses = service.unreadableIps.length === 0 && service.ips.join() === status.ips.join()
       const repair: Repair = {
         ...writeOf(status),

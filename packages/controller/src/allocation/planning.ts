@@ -4,13 +4,13 @@ import type { Clock } from '@clarion/program'
 const SERVICES_PER_BATCH = 64
 /** A pass yields to the event loop after this time. */
 const MAX_PASS_MS = 10
-/** Planning pauses while more Services than this have unfinished writes. It is enough to keep the writes busy. */
+/** Planning pauses while more Services than this have unfinished writes. So many are enough to keep all parallel writes in use. */
 const MAX_PLANNED_AHEAD = 64
 
 export interface PlanningOptions {
   readonly clock: Clock
   readonly order: (a: ServiceKey, b: ServiceKey) => number
-  /** Called before each pass. If it returns false, everything stays marked. */
+  /** Called before each pass. If it returns false, nothing is planned, and the Services stay in the queue. */
   readonly mayPlan: () => boolean
   /** Plans a batch of Services, and starts their writes. */
   readonly plan: (keys: readonly ServiceKey[]) => void

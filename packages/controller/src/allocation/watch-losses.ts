@@ -2,8 +2,8 @@
  * Runs the release guard on the clock. A loss is an IP that an edit would take from a Service. The guard counts the losses again when a
  * release delay ends or a Service changes, and each change of the release hold is reported.
  *
- * A few losses are *delayed*, in case the next edit gives the IPs back. Many cause a *release hold*, which lasts until the edit is undone or
- * an operator confirms the hold's token.
+ * A few losses are *delayed*, in case the next edit gives the IPs back. Many, or the loss of all pools, cause a *release hold*, which lasts
+ * until the edit is undone, the Services are gone, or an operator confirms the hold's token.
  */
 
 import type { ClusterFacts } from '@clarion/cluster'
@@ -26,7 +26,7 @@ export interface LossWatchOptions {
   readonly hash: (text: string) => string
   readonly releaseDelayMs?: number | undefined
   readonly report: GuardReport
-  /** Is called when the held or delayed Services have changed, because every Service must then be planned again. */
+  /** Is called when the release hold or the delayed Services have changed, because every Service must then be planned again. */
   readonly changed: () => void
 }
 
@@ -56,7 +56,7 @@ export function watchLosses(options: LossWatchOptions): LossWatch {
       const isOtherReleaseHold =
         releaseHold?.token !== before.releaseHold?.token || releaseHold?.because !== before.releaseHold?.because
       if (isOtherReleaseHold) report.releaseHoldChanged(releaseHold)
-      // A delay counts too, because it turns into a release hold if further pools are deleted.
+      // A delay pauses the kept copy of the configuration too, because it may turn into a release hold if further pools are deleted.
       config.noteHeldRelease(releaseHold !== undefined || delayed.size > 0)
       if (isOtherReleaseHold || [...delayed.keys()].join() !== [...before.delayed.keys()].join()) changed()
     },

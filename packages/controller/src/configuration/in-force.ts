@@ -2,8 +2,8 @@
  * Computes which configuration of pools and advertisements is in force. There are three versions of it:
  *
  * - The allocator uses the objects in the cluster. While they are invalid, it stays with the last valid ones.
- * - The conditions of Services follow what the speakers announce from. That also includes the last objects of a kind that was deleted
- *   altogether (core, config/keep-config.ts).
+ * - The conditions of Services follow what the speakers announce from. That also includes deleted objects that stay in force, such as the
+ *   last ones of a kind that was deleted altogether (core, config/keep-config.ts).
  * - The kept copy is a ConfigMap, which outlives the pods and the CRDs. A program that starts while objects are missing announces from it.
  *   The allocator never uses its pools, because an outdated copy would take IPs from Services.
  *
@@ -50,7 +50,7 @@ export interface ConfigVerdict {
   readonly warnings: readonly ConfigFault[]
   /**
    * The configuration that is now in force. It is undefined if the objects are invalid, and the last valid one then stays. Only a controller
-   * that starts beside duplicate pools, and so has no valid one, may take the objects without the younger duplicates.
+   * that has had no valid one yet may take the objects without younger duplicate pools, if the other pools equal those of the kept copy.
    */
   readonly taken: Configuration | undefined
 }
@@ -246,8 +246,8 @@ export class ConfigInForce {
   }
 
   /**
-   * Records which BGPPeers existed at an upgrade from a release without BGP; they stay dormant. Speakers connect to no peer until that list
-   * exists. The write changes nothing if it exists already.
+   * Records which BGPPeers existed at an upgrade from a release without BGP; they stay dormant. Until that list exists, speakers connect only
+   * to peers with the take-over annotation. The write changes nothing if the list exists already.
    */
   #listDormantPeers(): void {
     const { cluster, lead, perform } = this.#options

@@ -40,7 +40,7 @@ export interface Leader {
   join(): void
   /** Calls the listener whenever `leads()` changes, and at once if this controller leads. Returns a function that unsubscribes. */
   onChange(listener: (leads: boolean) => void): () => void
-  /** Returns why no write may be sent now, or undefined if this controller leads. It is the last check before each write. */
+  /** Returns why no write may be sent now, or undefined if this controller leads. Writes that need the Lease check it last. */
   readonly whyNotWrite: () => string | undefined
   /** Returns the timeout in milliseconds for a write that begins now, so that it ends before another controller can lead. */
   readonly writeWithin: () => number
@@ -48,7 +48,7 @@ export interface Leader {
   stop(settled: () => Promise<boolean>): Promise<void>
 }
 
-/** What the other parts need of the election. Every replica watches the cluster, but only the leader plans and writes. */
+/** What the other parts need of the election. Every replica watches the cluster, but only the leader plans and writes assignments. */
 export type LeaderView = Pick<Leader, 'leads' | 'onChange'>
 export type Election = LeaderView & Pick<Leader, 'term'>
 
@@ -138,8 +138,8 @@ export function startLeader({
   }
 
   /**
-   * Releases the Lease, and tries once more after a conflict. In a rolling update the successor has just written to the Lease to announce
-   * itself, so our version is outdated.
+   * Releases the Lease, and tries once more after a conflict. In a rolling update the successor may just have written to the Lease to
+   * announce itself, so our version is outdated.
    */
   async function release(request: LeaseRequest): Promise<void> {
     const within = askWithin(lead)

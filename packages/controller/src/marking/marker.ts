@@ -2,8 +2,8 @@
  * Marks the pods of a dead node as not ready, long before Kubernetes would. When speakers report a node as lost, the marker probes it by
  * TCP, and core's mark/lost-nodes.ts decides. Every replica does this, because the leader may have run on the dead node.
  *
- * It also probes all nodes regularly (the *calm* probes), to learn which of them it can reach at all. A node that it could not reach before
- * is *blocked*, as by a firewall, so its silence proves nothing.
+ * It also probes all nodes regularly (the *calm* probes), to learn which of them it can reach at all. The silence of a node that it could
+ * not reach before proves nothing. A node with a ready speaker that keeps failing these probes is reported as *blocked*, as by a firewall.
  */
 import {
   BlockedNodes,
@@ -30,7 +30,7 @@ const TRIES_AT_MS = [0, 250, 500]
 const ROUND_MS = 750
 const CALM_ANSWER_WITHIN_MS = 1_000
 const BETWEEN_ROUNDS_MS = 500
-/** After one speaker's report of a lost node, the marker waits so long for a second one before it gives any verdict. */
+/** After one speaker's report of a lost node, the marker waits up to this long for a second one before it gives any verdict. */
 const AWAIT_SECOND_REPORT_MS = 2_000
 const CALM_PROBE_EVERY_MS = 10_000
 /** The marker waits so long after a watch event, because EndpointSlices change in bursts. */
@@ -114,8 +114,8 @@ export class Marker {
   }
 
   /**
-   * Probes a lost node round after round for as long as speakers report it, because a node may die long after its speaker. Logs and metrics
-   * get only the results that differ from the last round.
+   * Probes a lost node round after round for as long as its record in `LostNodes` stands, because a node may die long after its speaker.
+   * Logs and metrics get only the results that differ from the last round.
    */
   async #pursueLostNode(lostNode: LostNode): Promise<void> {
     const { port, clock } = this.#options

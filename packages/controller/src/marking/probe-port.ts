@@ -3,7 +3,7 @@ import type { ProbeAnswer } from '@clarion/core'
 
 export type ProbePort = (host: string, port: number, withinMs: number) => Promise<ProbeAnswer>
 
-/** Other errors, such as a lack of file descriptors, say nothing about the node. They count as refusals, which mark no pod. */
+/** These errors suggest that the node is gone. All others, even a lack of file descriptors, count as refusals, which mark no pod. */
 const SIGNS_OF_ABSENCE: readonly unknown[] = ['EHOSTUNREACH', 'EHOSTDOWN', 'ENETUNREACH', 'ETIMEDOUT']
 
 /** Opens a TCP connection, and closes it without a byte. The node's kernel answers, however busy its programs are. */

@@ -39,7 +39,7 @@ export interface AnnouncedOptions extends WriterOptions {
   readonly decision: (key: ServiceKey) => Decision | undefined
   /** Returns the API server's message while it refuses a write for this Service. */
   readonly refusedWrite?: (key: ServiceKey) => string | undefined
-  /** Is called when a Service gets a new reason why no node announces it. `alone` is false if its whole pool lacks an advertisement. */
+  /** Is called with a new reason why no node announces a Service. `alone` is false if its whole pool lacks an advertisement or a peer. */
   readonly unanswered: (condition: WriteCondition, alone: boolean) => void
 }
 
@@ -71,7 +71,10 @@ class ServiceConditions implements AnnouncedConditions {
   readonly #downNodes: Set<string>
   #crashedSpeakers: ReadonlySet<string>
   #hadSpeakers: boolean
-  /** The Services whose backup annotation may still be repaired. Each gets one repair in a term, so a program that removes it wins. */
+  /**
+   * The Services whose backup annotation may still be repaired: those known when this controller became the leader. Each gets at most one
+   * repair, so a program that removes the annotation wins.
+   */
   #mayRepairBackup: Set<ServiceKey>
 
   constructor(options: AnnouncedOptions) {
@@ -201,7 +204,7 @@ class ServiceConditions implements AnnouncedConditions {
     return conditionStep(service, this.#findReports(key), this.#options.lbClass, coverage, this.#isDown, reach, slices)
   }
 
-  /** Logs and records an event when a Service stops being announced. It follows the write of the condition, so no later leader repeats it. */
+  /** Logs and records an event when Announced was written as False. It follows that write, so no later leader repeats it. */
   #reportUnannounced = async (step: WriteCondition, before: ConditionView | undefined): Promise<void> => {
     const { service, uid, reason, message } = step
     if (isUncovered(reason) && before?.reason === reason) return // Only the advertisements in its message have changed.

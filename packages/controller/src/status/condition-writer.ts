@@ -2,8 +2,8 @@
  * Writes the conditions of marked Services. No traffic depends on conditions, so they are written only while the allocator is idle, a few at
  * a time, and only if they have changed.
  *
- * "Not announced" is written only after it has lasted for a moment, because a speaker reports a little after the IP is assigned, and
- * because a planned failover is over by then.
+ * "Not announced" is as a rule written only after it has lasted for a moment (`findSettleMs`), because a speaker reports a little after
+ * the IP is assigned, and because a planned failover is over by then.
  */
 import { isDeepStrictEqual } from 'node:util'
 import { type Cluster, staleKinds } from '@clarion/cluster'
@@ -22,7 +22,7 @@ import type { Clock } from '@clarion/program'
 import { statusOverwritten } from '../allocation/overwritten.ts'
 import { createBackoff, createLimiter } from '../backoff.ts'
 
-/** The time between two passes, and from a change to its write. */
+/** The time between two passes, and from a change to the first pass after it. */
 const PASS_INTERVAL_MS = 1_000
 /** An announced Service must stay unannounced for so long before its condition says so, because another speaker may be taking over. */
 const SETTLE_MS = 5_000
@@ -237,7 +237,10 @@ export class ConditionWriter {
 
 const conditionsOf = (key: ServiceKey): string => `conditions of ${key}`
 
-/** Returns for how many milliseconds a state must have lasted before it is written. A reason from a speaker has already lasted there. */
+/**
+ * Returns for how many milliseconds a state must have lasted before it is written. Only an Announced that is not True waits: longest if no
+ * reason is known. A known reason is written at once, unless the Service still shows True, or would show Unknown.
+ */
 function findSettleMs(step: ConditionStep, shown: ConditionView['status'] | undefined): number {
   if (step.type !== ANNOUNCED || step.do !== 'write-condition' || step.status === 'True') return 0
   const reason = readUnanswered(step.message)?.why

@@ -1,4 +1,4 @@
-/** Records a Warning event on each Service of a release hold, because its owner may not be allowed to read the controller's status. */
+/** Records a Warning event on the Services of a release hold, because their owners may not be allowed to read the controller's status. */
 import { type Decision, type Effect, heldEvent, isSaidToBeHeld, type ReleaseHold, type ServiceKey } from '@clarion/core'
 
 /** A release hold of thousands must not delay other events. Its further Services show the hold only in their condition. */

@@ -1,6 +1,6 @@
 /**
  * Computes the reach of each Service: which BGP peers get its routes, or why none does. The watches of sessions and EndpointSlices start
- * only when a BGPPeer exists.
+ * here only when a BGPPeer exists.
  */
 
 import type { Cluster } from '@clarion/cluster'
@@ -16,7 +16,7 @@ import {
 } from '@clarion/core'
 
 export interface Reaches {
-  /** Returns undefined until the speakers' reports about their sessions have been read. */
+  /** If a BGPPeer exists, returns undefined until the speakers' reports about their sessions have been read. */
   get(key: ServiceKey): Reach | undefined
   /** Must be called when the configuration, nodes, speakers or sessions change. Returns whether the reach of a Service may have changed. */
   renew(config?: Configuration, formerOf?: FormerConfigOf): boolean

@@ -35,7 +35,7 @@ export class RefusedWrites {
     return this.#reasons
   }
 
-  /** The listener gets the Services whose refusal has begun or ended. */
+  /** The listener gets the Services whose refusal has begun, ended, or got another message. */
   onChange(listener: (keys: readonly ServiceKey[]) => void): void {
     this.#onChange = listener
   }

@@ -28,13 +28,13 @@ interface ReportOptions {
   readonly lasting: Log
   readonly metrics: ControllerMetrics
   readonly clock: Clock
-  /** The leader election. A standby only logs, and writes the ConfigurationState when it becomes the leader. */
+  /** The leader election. A standby only logs and sets metrics, and writes the ConfigurationState when it becomes the leader. */
   readonly lead?: LeaderView | undefined
   readonly perform: (effect: Effect) => void
 }
 
 export interface Report extends AllocatorReport {
-  /** Reports the kinds whose objects are all deleted, but from whose last version the speakers still announce. */
+  /** Reports the kinds whose objects are all deleted, but from whose last objects the speakers still announce. */
   kept(now: KeptConfig): void
   /** Reports the Services whose writes the API server refuses, each with its message. */
   refusedWrites(now: ReadonlyMap<ServiceKey, string>): void
@@ -66,7 +66,10 @@ export function createReport({ log, lasting, metrics, clock, lead, perform }: Re
     log[fault.fault === 'PoolNotAdvertised' ? 'info' : 'warn']('configuration warning', fieldsOf(fault)),
   )
 
-  /** Writes the ConfigurationState `controller`. It is Invalid for a faulty configuration, and for anything else that blocks the allocator. */
+  /**
+   * Writes the ConfigurationState `controller`. It is Invalid for faults of pools, L2Advertisements and Communities, a release hold,
+   * another allocator, and deleted kinds whose last objects stay in force. Faults of other BGP objects are only warnings.
+   */
   const publish = () => {
     if (!leads() || verdict === undefined) return
     const held = releaseHold === undefined ? [] : [`MassReleaseHeld: ${releaseHoldMessage(releaseHold, { isLasting: true })}`]

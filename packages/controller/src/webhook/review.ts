@@ -66,7 +66,7 @@ export function createReviewer({ namespace, list, known, clock }: ReviewOptions)
     }
     const stored: ClusterState = { namespace, lists, unreadable, allocator, networks }
     const verdict = admit(proposal, { ...stored, lists: admitted.addTo(lists, kinds, clock.now()) })
-    // The only conflict is with an object that we have just admitted. That is about to be stored, or already deleted: a later list tells.
+    // The only conflict is with an object that we have just admitted. It may never be stored, or be deleted already: a later list tells.
     if (mayWait && verdict.refused !== undefined && admit(proposal, stored).refused === undefined) {
       await new Promise<void>((resolve) => clock.after(REMEMBERED_MS, resolve))
       return review(kind, request, false)

@@ -34,7 +34,7 @@ export interface AnnouncerOptions {
 export interface AnnouncerHost {
   /** The last valid configuration, if there was one. */
   config(): Configuration | undefined
-  /** If the pool of a Service's IPs has been deleted, returns the last configuration that contained that pool. */
+  /** If no pool has a Service's IPs any more, returns the last configuration in which one had. */
   configWithFormerPool(service: ServiceKey): Configuration | undefined
   /** Whether the present BGP objects have faults. */
   isBgpRefused(): boolean
@@ -63,7 +63,7 @@ export interface Announcer<Kept, Message = FromWorker> {
   /** The reasons why the announcer is not ready. */
   missing(): readonly string[]
   /**
-   * Called on SIGTERM, before the worker is told to leave. Resolves when the worker knows whether a new speaker will follow on this node.
+   * Called on SIGTERM, before the worker is told to leave. It may wait briefly to learn whether a new speaker will follow on this node.
    */
   prepareLeave(): Promise<void>
   /** Stops the timers, and deletes this node's reports from the cluster. */

@@ -3,7 +3,7 @@
  * reported in the log, the metrics and the ConfigurationState.
  *
  * main-thread.ts calls `take`, lets the announcers reconcile, and then calls `report`. "Kept" kinds are those whose objects have vanished,
- * as when a CRD is deleted, and whose last objects stay in use. A "former pool" is a deleted pool whose IPs Services still have.
+ * as when a CRD is deleted, and whose last objects stay in use. A "former pool" was deleted or shrunk while Services still have its IPs.
  */
 import { isDeepStrictEqual } from 'node:util'
 import type { ClusterFacts } from '@clarion/cluster'
@@ -47,14 +47,15 @@ interface ConfigVerdict {
 export interface ConfigInForce {
   /** Returns the last valid configuration, or undefined if none has been valid yet. A configuration without pools is valid. */
   now(): Configuration | undefined
-  /** If the pool of a Service's IPs has been deleted, returns the last configuration that contained that pool. */
+  /** If no pool has a Service's IPs any more, returns the last configuration in which one had. */
   withFormerPool(service: ServiceKey): Configuration | undefined
   /** Validates the objects, and puts them in force if they are valid. Returns their errors and warnings, for `report`. */
   take(objects: ConfigObjects): ConfigVerdict
   /** Whether the BGP objects of the last `take` had errors. Those do not make the rest of the configuration invalid. */
   isBgpRefused(): boolean
-  /** Whether the node's labels have changed since `take`, so that other BGP objects and their faults may apply to it. */
+  /** Whether BGP objects exist and the node's labels have changed since `take`, so that other ones and their faults may apply to it. */
   hasOtherLabels(objects: ConfigObjects): boolean
+  /** Reports the result of `take`. `kept.objects` are the objects that it got, and `kept.kept` names the kinds that have vanished. */
   report(verdict: ConfigVerdict, kept: KeptConfig): void
 }
 
@@ -64,7 +65,7 @@ export function createConfigInForce({ node, facts, bgp, log, metrics, nodeReport
   let config: Configuration | undefined
   let bgpFaults: readonly ConfigFault[] = []
   let evaluatedLabels: NodeView['labels'] | undefined
-  // Each of these three functions takes the whole present list, and logs only what has changed.
+  // `faults`, `warnings` and `missing` (the kinds that have vanished) each take the whole present list, and log only what has changed.
   const faults = standingFaults<ConfigFault>((fault) =>
     log.error('configuration refused', { ...fieldsOf(fault), event: 'configStale' }),
   )
@@ -81,7 +82,8 @@ export function createConfigInForce({ node, facts, bgp, log, metrics, nodeReport
     bgpFaults = read.bgpFaults
     if ('faults' in read) return { faults: read.faults, warnings: [] }
     if (config !== undefined) formerPools.noteChange(config, read.config)
-    // If the BGP objects are invalid and were never valid, BGP counts as unknown and not as empty, so the routes from facts.json stay.
+    // `readConfig` gives the empty NO_BGP if the BGP objects are invalid and were never valid. It becomes undefined, which means "not read",
+    // so that the routes which the previous speaker saved on disk (kept-facts.ts) are not withdrawn.
     config = read.config.bgp === NO_BGP ? { ...read.config, bgp: undefined } : read.config
     return { faults: [], warnings: read.warnings.filter(({ fault }) => !LEFT_TO_CONTROLLER.includes(fault)) }
   }

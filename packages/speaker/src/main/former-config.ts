@@ -23,8 +23,8 @@ export interface FormerConfigSource {
 }
 
 /**
- * Resolves with the controller's copy of the configuration, or with undefined if there is none and the present objects must do. If there
- * is no copy and the CRDs are missing too, it watches the cluster until they are back. The other speakers keep serving meanwhile.
+ * Resolves with the controller's copy of the configuration, or with undefined if none can be read and the present objects must do. If the
+ * CRDs are then missing too, it watches the cluster until they are back. The other speakers keep serving meanwhile.
  */
 export async function findFormerConfig({ cluster, clock, log }: FormerConfigSource): Promise<ConfigObjects | undefined> {
   const wait = (ms: number): Promise<void> => new Promise((over) => clock.after(ms, over))

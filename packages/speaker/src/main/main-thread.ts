@@ -97,7 +97,7 @@ export function createMainThread(options: MainThreadOptions): MainThread {
 
   let cancelSave = () => {}
   let isSaveDueSoon = false
-  /** Schedules the next save of facts.json, unless one is due soon anyway. A save is postponed while any watch is out of date. */
+  /** Schedules the next save of facts.json, unless one is due soon anyway. A save is postponed while `findStale` lists a kind. */
   const scheduleSave = (ms: number): void => {
     if (options.keep === undefined || isSaveDueSoon) return
     isSaveDueSoon = ms === SAVE_AFTER_CHANGE_MS

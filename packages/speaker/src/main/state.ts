@@ -4,6 +4,8 @@
  * `observed` has the worker's reports. A decision (l2/decider.ts) has a Service's candidate nodes, or, with the field `why`, the reason why
  * it is not announced. `counting` links are the interfaces that may announce, and a link owner is the node that is elected for an address
  * on one of them.
+ *
+ * The bodies are JSON, so a field that is undefined is left out, and one that is null is sent. speaker-state.ts says what each means.
  */
 import {
   type AddressState,
@@ -37,7 +39,7 @@ export interface StateOptions {
   /** Returns the reasons why the speaker is not ready. */
   readonly missing: () => readonly string[]
   readonly decisions: () => ReadonlyMap<ServiceKey, AnnouncementDecision>
-  /** Returns why no node answers for a Service with this decision, or undefined if a node does. */
+  /** Returns why no node answers for a Service with this decision, or undefined if this speaker knows no such reason. */
   readonly unanswered: (decision: AnnouncementDecision) => Unanswered | undefined
   readonly sessions?: () => readonly PeerStatus[]
   readonly wallNow: () => number
@@ -80,6 +82,7 @@ export function createState({
           slowInterfaces: observed.slowInterfaces().slice(0, MAX_LINKS),
         }),
         health: observed.health(),
+        // The addresses of the speakers that still use the key of a replaced gossip Secret.
         onFormerKey: observed.onFormerKey().slice(0, MAX_NODES),
         ...(sessions !== undefined && { sessions: truncate(sessions(), MAX_LINKS) }),
         routerNotAnswering: truncate(observed.ignoredRequests(), MAX_ADDRESSES, ({ link, ...request }) => ({
@@ -101,7 +104,7 @@ export function createState({
       const owners = decision.ips.flatMap((ip) => observed.owner(ip) ?? [])
       const alive = new Set(gossip ? [...(observed.members() ?? []), ...(observed.heardNodes() ?? [])] : decision.candidates)
       const rankOf = new Map(decision.candidates.map((name, i) => [name, i + 1]))
-      // undefined: the worker has not reported on the address. null: it has reported that no node owns it.
+      // Null: the worker has reported that no node owns the address. Undefined: there is no report, so `explain` predicts the owner.
       const reportedOwner = owners[0] && (owners[0].owner ?? null)
       return {
         ...head,
@@ -168,6 +171,7 @@ const ownerState = (
   owner: owner ?? null,
   since: stamp(since),
   because,
+  // The other node that `because` refers to, such as the one that was lost.
   member: member ?? null,
   standsInFor,
   inSubnet: findInSubnet(address, links),

@@ -26,7 +26,7 @@ export class TableSender<Delta> {
     this.#pieceSize = pieceSize
   }
 
-  /** Queues deltas, and sends the first piece at once unless earlier ones are still waiting. An empty list then still causes a message. */
+  /** Queues deltas. Unless earlier ones are still waiting, it sends the first piece at once, even if the list is empty. */
   add(deltas: readonly Delta[]): void {
     this.#unsent = [...this.#unsent, ...deltas]
     if (!this.#isPausing) this.#next()

@@ -51,7 +51,7 @@ export function startFastWorker(options: WorkerOptions, deps: WorkerDeps): FastW
   const { clock, random, signal } = deps
   const limit = createLimit(REPORTS_AT_ONCE, REPORTS_PER_SECOND)
   const report: WorkerDeps['report'] = (message) => {
-    // Layer 2 evaluates the node's health, and BGP learns it here: an unhealthy node makes its routes less preferred.
+    // Layer 2 evaluates the node's health, and BGP learns it here. A node that ranks last for its health makes its routes less preferred.
     if (message.type === 'health') bgp.setLowered(message.health?.effect === 'RanksLast')
     const limitKey = rateLimitKey(message)
     if (limitKey === undefined || limit(limitKey, clock.now()) !== undefined) deps.report(message)

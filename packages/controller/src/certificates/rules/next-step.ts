@@ -12,7 +12,7 @@ export interface CertificateFacts {
 }
 
 /**
- * - `make-all` creates a CA and a leaf, because nothing in the Secret is usable.
+ * - `make-all` creates a CA and a leaf, because the Secret has neither a usable leaf nor a CA that can sign.
  * - `make-authority` creates only a CA. The old leaf is still served, and its CA stays trusted.
  * - `make-leaf` creates a leaf that the newest CA signs.
  *
@@ -44,8 +44,8 @@ const SETTLED_SHARE = 1 / 10
 const LATE = 9 / 10
 
 /**
- * Returns the next step of the rotation. A new CA signs a leaf only when every caBundle has it, and until then the old leaf is served.
- * So API servers always trust the served certificate, unless there is no usable old one.
+ * Returns the next step of the rotation. The old leaf is served until every caBundle has the new CA, so that API servers keep trusting the
+ * served certificate. The new CA signs earlier only if the old leaf is unusable, or is about to expire (LATE).
  */
 export function nextStep({ authorities, canSign, leaf }: CertificatesView, facts: CertificateFacts): CertificateStep {
   const { now, jitter } = facts

@@ -261,7 +261,7 @@ export class BgpAnnouncer implements Announcer<Pick<KeptFacts, 'bgp'>, FromBgpWo
       // A Service that has routes already is decided in any case, so that they can be withdrawn.
       const mayBegin = hasPeers && !waiting.has(key)
       if (!mayBegin && !this.#routes.byService.has(key)) continue
-      // If the Service's pool was deleted, the former pools and advertisements apply, with the present peers.
+      // If the Service has lost its pool, the former pools and advertisements apply, with the present peers.
       const former = this.#host.configWithFormerPool(key)
       this.#routes.decide(former === undefined ? facts : { ...facts, config: withPeersOf(config, former) }, key, self)
     }

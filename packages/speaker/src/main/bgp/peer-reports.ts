@@ -28,7 +28,7 @@ export function logPeerChanges(before: readonly NodePeer[], after: readonly Node
 export interface SessionConditions {
   /** Schedules a write of these reports, unless they equal the last written ones. */
   set(reports: readonly SessionReport[]): void
-  /** Cancels the scheduled write, and writes the given reports at once. Without an argument, nothing more is written. */
+  /** Cancels the scheduled write, and writes the given reports at once if they are new. Without an argument, nothing more is written. */
   end(reports?: readonly SessionReport[]): Promise<void>
 }
 

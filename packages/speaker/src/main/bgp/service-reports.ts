@@ -5,8 +5,8 @@ import type { Effect, Routed, ServiceKey } from '@clarion/core'
 import { recordEvent } from '../announcer.ts'
 
 /**
- * Limits on nodes × Services. Every node writes a ServiceBGPStatus for every Service, so large clusters get none. The gap between the two
- * limits keeps a cluster near them from writing and deleting all objects in turn.
+ * Limits on nodes × Services. Every node writes a ServiceBGPStatus for each Service that it routes, so large clusters get none. The gap
+ * between the two limits keeps a cluster near them from writing and deleting all objects in turn.
  */
 const WRITE_UP_TO_PAIRS = 5_000
 const DELETE_ABOVE_PAIRS = 6_000

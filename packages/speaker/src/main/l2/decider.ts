@@ -29,7 +29,7 @@ export interface DeciderOptions {
   readonly withoutGossip: boolean
   readonly rank: Rank
   readonly config: () => Configuration | undefined
-  /** If the pool of a Service's IPs has been deleted, returns the last configuration that contained that pool. */
+  /** If no pool has a Service's IPs any more, returns the last configuration in which one had. */
   readonly configWithFormerPool: (service: ServiceKey) => Configuration | undefined
 }
 

@@ -1,7 +1,7 @@
 /**
- * Deletes the ServiceL2Status objects of an address's former owners, because a dead node cannot delete its own. Only a takeover or the loss
- * of a gossip member causes a deletion. A node that is alive behind a partition restores its status, and then both statuses stay, because
- * both nodes answer.
+ * Deletes the ServiceL2Status objects of an address's former owners, because a dead node cannot delete its own. A deletion is scheduled only
+ * when the worker reports this node as the owner, or when a gossip member is lost. A node that is alive behind a partition restores its
+ * status, and then both statuses stay, because both nodes answer.
  *
  * A node that is cut off from the LAN takes all addresses because it hears no other node, while their real owners go on serving. So the
  * clean-up for an address waits until clients are known to reach this node on its link, and is dropped if this node has given the address

@@ -28,9 +28,9 @@ export interface Observed {
   unheard(): readonly UnheardMember[]
   /** Returns the interfaces on which heartbeats have a longer interval than the profile's. */
   slowInterfaces(): readonly SlowInterface[]
-  /** Returns the addresses from which the router answers no ARP or NDP request. */
+  /** Returns the Service IPs whose ARP or NDP requests a router ignores, although it answers those from the node's own IP. */
   ignoredRequests(): readonly IgnoredRequest[]
-  /** Returns how many times the heartbeats of each other node have stopped lately. */
+  /** Returns how many times the heartbeats of each other node have stopped lately without notice. */
   losses(): readonly NodeLosses[]
   links(): Links
   /** Returns what is wrong with this node, or undefined if it is healthy. */

@@ -1,6 +1,6 @@
 /**
  * Finds the Services that no node answers for, and the reason. As a rule one speaker reports each Service: the owner, which alone knows why
- * it is silent, or, if there is no owner, the gossip member that comes first by the election's hash. A node that has the IP on an interface
+ * it is silent, or, if there is no owner, the living speaker that comes first by the election's hash. A node that has the IP on an interface
  * reports it too (`whyLeftToKernel`).
  *
  * A decision (decider.ts) has the Service's candidate nodes, or, with the field `why`, the reason why it is not announced. `observed` has

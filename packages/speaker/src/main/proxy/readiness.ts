@@ -1,6 +1,6 @@
 /**
  * Tells whether this node's service proxy would forward the traffic that an announcement attracts. The speaker and kube-proxy learn of a
- * change at the same time, and the speaker is faster. Every wait has a limit, because a cluster may have a proxy that never answers.
+ * change at the same time, and the speaker is faster. Each wait for the proxy has a limit, because a cluster may have one that never answers.
  *
  * Cilium's health port answers before the node forwards, so after a boot its taint counts too. The taint needs no limit, because it only
  * makes the node the last choice.
@@ -36,7 +36,7 @@ export interface ProxyReadinessOptions {
   readonly log: Log
 }
 
-/** Called when the wait for the proxy has ended for these Services, or with undefined when the wait after the boot has ended. */
+/** Called when the wait for these Services has ended, also by its timeout, or with undefined when the wait after the boot has ended. */
 type Listener = (services: readonly ServiceKey[] | undefined) => void
 
 interface Polling {
@@ -45,8 +45,8 @@ interface Polling {
 }
 
 /**
- * The speaker waits for the proxy only if the node's uptime is below this. On a node that has run longer, the kernel has the rules, even
- * while the proxy restarts.
+ * A starting speaker waits for the proxy only if the node's uptime is below this. On a node that has run longer, the kernel has the rules,
+ * even while the proxy restarts.
  */
 export const JUST_BOOTED_MS = 300_000
 const AFTER_BOOT: Polling = { everyMs: 250, timeoutMs: 30_000 }

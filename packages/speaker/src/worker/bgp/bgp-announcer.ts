@@ -121,7 +121,7 @@ export class BgpAnnouncer implements Announcer<ToBgpWorker> {
     this.#updatePeers()
   }
 
-  /** Lowers all routes, or restores them. They are lowered while this node is unhealthy, so that routers prefer other nodes. */
+  /** Lowers all routes, or restores them. They are lowered while this node ranks last for its health, so that routers prefer other nodes. */
   setLowered(isLowered: boolean): void {
     if (this.#phase === 'serving') this.#setMode(isLowered ? 1 : 0)
   }

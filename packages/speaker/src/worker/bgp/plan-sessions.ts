@@ -7,8 +7,8 @@ export type SessionConfig = Omit<ResolvedPeer, 'at'> & Pick<PeerConfig, 'at'> & 
 
 export interface SessionPlan {
   /**
-   * The sessions, keyed by the peer's name and the router's address. Other changes of a BGPPeer, such as an annotation, keep the key and
-   * so the session.
+   * The sessions, keyed by the peer's name and the router's address. Other changes of a BGPPeer keep the key, so the running `Peer` gets
+   * them, and resets its session only if it must.
    */
   readonly sessions: ReadonlyMap<string, SessionConfig>
   /** The default-gateway peers of which some or all next hops get no session, with the reason. */

@@ -16,8 +16,8 @@ const MAX_SHARED_SETS = 1_000
 
 export class RouteTable {
   /**
-   * How many steps all routes are lowered (made less preferred): one while the node is unhealthy, and one more while the speaker stops. The
-   * last stage of a stop is `withdrawn`, in which peers see no route.
+   * How many steps all routes are lowered (made less preferred): one while the node ranks last for its health, and one more while the
+   * speaker stops. The last stage of a stop is `withdrawn`, in which peers see no route.
    */
   mode: 0 | 1 | 2 | 'withdrawn' = 0
   /** Maps each prefix to its attributes. An AttributeSet has them for each peer that gets the route, by the peer's name. */

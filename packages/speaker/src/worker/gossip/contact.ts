@@ -14,17 +14,17 @@ import type { Member } from 'memberlist-ts'
 export type ContactState = 'InTouch' | 'InDoubt' | 'OutOfTouch'
 
 /**
- * The doubt lasts this many probe intervals. When the network fails for all nodes, each has a failed probe within one interval, so all are
- * InDoubt before the first is OutOfTouch.
+ * The state InDoubt lasts this many probe intervals. When the network fails for all nodes, each has a failed probe within one interval, so
+ * all are InDoubt before the first is OutOfTouch.
  */
 const DOUBT_INTERVALS = 1.5
 /**
- * Doubt also begins after this many probe intervals without any answer, by when the next probe should have failed. A node that was
- * suspected probes more slowly, and must not begin to doubt later because of that.
+ * A node is also InDoubt after this many probe intervals without any answer, by when the next probe should have failed. A node that was
+ * suspected probes more slowly, and must not get there later because of that.
  */
 const OVERDUE_INTERVALS = 2
 /**
- * A node in doubt dials each member at most twice a second, and at most ten members a second. It does not slow down when it is
+ * A node that is InDoubt dials each member at most twice a second, and at most ten members a second. It does not slow down when it is
  * OutOfTouch: after a network failure of all nodes, a node that recovered later than the others would lose its addresses.
  */
 const DIAL_AGAIN_MS = 500
@@ -59,7 +59,7 @@ export class Contact {
     this.#dialAfter(0, 0) // The dial waits for the next turn, when memberlist has marked the probed member as a suspect.
   }
 
-  /** Records an answer, and restarts the timer after which a lack of answers raises a new doubt. */
+  /** Records an answer, which leads back to InTouch, and restarts the timer for the next overdue answer. */
   endDoubt(): void {
     const { others, probeIntervalMs } = this.#options
     this.#doubtsSince = undefined
@@ -76,8 +76,8 @@ export class Contact {
   }
 
   /**
-   * Dials the next member, and schedules the one after. Suspects come last. Without other members the doubt ends, because the empty list of
-   * members already shows that this node is alone. `turn` counts the dials of this doubt.
+   * Dials the next member, and schedules the one after. Suspects come last. Without other members the state becomes InTouch, because the
+   * empty list of members already shows that this node is alone. `turn` counts the dials since the node was last InTouch.
    */
   #dial(turn: number): void {
     const { others, dial } = this.#options

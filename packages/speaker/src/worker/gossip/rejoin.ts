@@ -1,5 +1,5 @@
 /**
- * Joins the other speakers' gossip. All peers are dialled when this speaker starts or its carrier returns, and peers that are not members
+ * Joins the other speakers' gossip. Peers are dialled when this speaker starts or its carrier returns, and peers that are not members
  * are dialled every few seconds. MetalLB retries only every minute, and until then both sides of a healed partition answer.
  *
  * A peer is an address at which a speaker may run, from its pod or `--join`. A member is a speaker that gossip counts as alive. To dial or
@@ -35,8 +35,8 @@ export interface Rejoin {
   /** Dials the missing members now instead of at the next round, because they may be reachable again. */
   soon(): void
   /**
-   * Exchanges member lists with the peers, and resolves with the number that have answered. It resolves as soon as one peer counts this
-   * speaker as alive, because from then on other nodes may give up addresses in favour of this speaker, which must then answer for them.
+   * Exchanges member lists with up to MAX_AT_ONCE peers, and resolves with the number that have answered. It resolves as soon as one peer
+   * counts this speaker as alive, because from then on other nodes may give up addresses in favour of this speaker, which must then answer.
    *
    * It does not wait for dead nodes: without an answer it resolves after `waitMs`, while the exchanges continue for up to `limitMs`. A peer
    * that has accepted the connection by then may only be paused, and gets `graceMs` more.
@@ -149,8 +149,8 @@ export function createRejoin({ node, clock, random, memberlist, peers, onOtherKe
       const addresses = limitRound(peers().filter((address) => address !== own))
       let answered = 0
       /**
-       * Dials one peer until it answers. A peer that counts this speaker as dead needs two exchanges: the first tells us so, which raises
-       * our incarnation number, and the second tells the peer that we are alive.
+       * Dials one peer, and again for as long as its host is silent. A peer that counts this speaker as dead needs two exchanges: the first
+       * tells us so, which raises our incarnation number, and the second tells the peer that we are alive.
        */
       const greet = async (address: string, limit: AbortSignal) => {
         let incarnationBefore = incarnation()

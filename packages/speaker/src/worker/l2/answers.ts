@@ -81,7 +81,7 @@ export class Answers {
     })
   }
 
-  /** The number of addresses that the pass has corrected since the last call. */
+  /** The number of addresses that the periodic pass has corrected since the last call. */
   readCorrections(): number {
     const count = this.#corrections
     this.#corrections = 0

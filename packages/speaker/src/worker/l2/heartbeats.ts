@@ -20,7 +20,7 @@ const MAX_KEYS = 3
 const MAX_CLUSTERS = 3
 /**
  * Heartbeats name the addresses that clients have requested lately, so that a successor takes those first. They do so only if this node
- * answers for more than this many addresses, because a smaller number moves all at once anyway.
+ * holds more than this many addresses on the link, because a smaller number moves all at once anyway.
  */
 const MAX_UNORDERED_HOLDS = 50
 const MAX_PENDING_REQUESTED = 1_000
@@ -53,7 +53,7 @@ export interface FrameListener {
   onUnproven(link: number, heartbeat: Heartbeat, at: number): void
   /** Called after each batch of heartbeats that were read together. */
   onRead(): void
-  /** Called when any frame has arrived on the link, or, with `isGateway`, when the link's gateway has answered a probe. */
+  /** Called when a reading of the link's receive counter shows new frames, or, with `isGateway`, when its gateway has answered a probe. */
   onArrival(link: number, at: number, isGateway: boolean): void
   /** Called when another node's kernel has answered an ARP or NDP probe. */
   onKernel(link: number, ip: Ip, source: Mac, at: number): void

@@ -63,7 +63,10 @@ export interface LifecycleOptions {
 export class Lifecycle {
   readonly rejoin: Rejoin
   phase: Phase = 'waiting'
-  /** True if all members send heartbeats, so that no address depends on gossip. The value is not updated while this node has no carrier. */
+  /**
+   * True if all members, this speaker included, send heartbeats, so that no address depends on gossip. The value is updated only while this
+   * speaker serves and its node has a carrier.
+   */
   isHeartbeatsOnly = false
   readonly #options: LifecycleOptions
   #memberlist: Memberlist | undefined
@@ -198,7 +201,7 @@ export class Lifecycle {
 
   /**
    * Whether gossip is not known to reach any third node, besides this node and `other`. Nodes declare members dead at different times, so
-   * suspected members do not count as reached, and no member does while this node doubts its own contact (contact.ts).
+   * suspected members do not count as reached, and no member does while this node is not InTouch (contact.ts).
    */
   isAloneWith(other: string): boolean {
     const isThird = (name: string): boolean => name !== other && name !== this.#options.node

@@ -12,7 +12,7 @@ const MAX_REASONS = 200
 export interface Tally {
   drop(reason: string, count: number): void
   answered(address: Ip): void
-  /** Counts a gratuitous ARP or NDP frame that was sent for the address. */
+  /** Counts an ARP or NDP frame that was sent unasked for the address: a gratuitous one, or one for a router. */
   announced(address: Ip): void
   /** Records that the address has left the table, so that the main thread removes its metric series. */
   forget(address: Ip): void

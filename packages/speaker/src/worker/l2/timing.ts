@@ -21,7 +21,7 @@ export const SERVE_AFTER_MS = 150
  */
 export const AWAIT_PAUSED_PEER_MS = 1_450
 /**
- * After a carrier returns, the speaker dials the members for at most this long, and the link may have to wait for that before it answers. A
+ * After a carrier returns, the speaker dials its peers for at most this long, and the link may have to wait for that before it answers. A
  * long limit does little harm, because other nodes answer meanwhile, and the kernel may need a second to find its neighbours.
  */
 export const REJOIN_MS = 2_500
