@@ -1,12 +1,12 @@
 /**
- * The writes of the controller and the speakers to the cluster, as values called effects. This package only plans them, and `kube` performs
- * them. A plan has a list of effects for each Service. They are performed in order, the first refusal ends the list, and the Service is
- * then planned again.
+ * The writes of the controller and the speakers to the cluster, as values called effects. This package only plans them, and `kube` or
+ * `folder` performs them. A plan has a list of effects for each Service. They are performed in order, the first refusal ends the list, and
+ * the Service is then planned again.
  *
  * An AddressClaim ("claim") is the stored record of one address, and its "holders" are the Services that it lists. A release has three
- * steps: the holder is "marked" with its Service's resourceVersion, the status is cleared, and the holder is removed. In a cooldown (phase
- * Resting), a claim stays without a holder, and keeps the address for its last one. A "move" is an order of `clarion restore --move` on a
- * claim.
+ * steps: the holder is "marked" with its Service's resourceVersion, the address is removed from the status, and the holder is removed. In a
+ * cooldown (phase Resting), a claim stays without a holder, and keeps the address for its last one. A "move" is an order of `clarion
+ * restore --move` on a claim.
  */
 
 import type { Ip } from '@clarion/inet'
@@ -165,10 +165,10 @@ export interface CompleteClaim {
   readonly address: Ip
 }
 
-/** The effects that change only the holders of a claim, or that take it out of its cooldown. `editClaim` has their rules. */
+/** The effects that edit a claim's content, mostly its holders, or that take it out of its cooldown. `editClaim` has their rules. */
 export type ClaimEdit = JoinClaim | MarkLeaving | LeaveClaim | CompleteClaim
 
-/** Sets the claim's phase to Releasing, and marks its holder as leaving, by compare-and-swap. */
+/** Sets the claim's phase to Releasing, by compare-and-swap. With `onlyIfAt`, it also marks the holder with that resourceVersion. */
 export interface MarkReleasing extends OnlyIfGone, OnlyIfAt {
   readonly do: 'mark-releasing'
   readonly address: Ip
@@ -249,7 +249,10 @@ export type OperatorEffect =
   | KeepConfig
   | ListDormantPeers
 
-/** Writes the ServiceL2Status of a Service on this node. `interfaces` are those that answer, and `unanswered` is a remark on a conflict. */
+/**
+ * Writes the ServiceL2Status of a Service on this node. `interfaces` are those that answer, and `unanswered` tells of an address that is
+ * unanswered, or that another machine answers too.
+ */
 export interface WriteL2Status {
   readonly do: 'write-l2-status'
   readonly service: ServiceKey
@@ -351,7 +354,7 @@ export interface WriteConfigurationState {
   readonly do: 'write-configuration-state'
   readonly name: string
   readonly result: 'Valid' | 'Invalid'
-  /** One message for each error. The list is empty if the configuration is valid. */
+  /** Why the result is Invalid: errors of the configuration, or states such as a release hold. The list is empty if it is Valid. */
   readonly errors: readonly string[]
   /** Messages about parts that are valid but probably not intended. */
   readonly warnings: readonly string[]

@@ -1,7 +1,7 @@
 /**
  * The "facts": read-only views of the cluster's objects, which are all that the pure functions of this package ("the rules") may look at.
- * The package `kube` parses each object once, and fills in the API server's defaults. A view keeps only what some rule reads, because a
- * speaker has one for each LoadBalancer Service in its memory.
+ * The package `kinds` parses each object, and fills in the API server's defaults. A view keeps only what some rule reads, because a speaker
+ * has one for each LoadBalancer Service in its memory.
  */
 import type { Cidr, Family, Ip } from '@clarion/inet'
 import type { BgpConfig } from './config/bgp/bgp-config.ts'
@@ -21,7 +21,7 @@ export interface ServiceView {
   readonly name: string
   readonly uid: string
   readonly resourceVersion: string
-  /** The creationTimestamp in milliseconds since the epoch. Among waiting Services, the oldest is served first. */
+  /** The creationTimestamp in milliseconds since the epoch. Among waiting Services, as a rule the oldest is served first. */
   readonly created: number
   readonly labels: ReadonlyMap<string, string>
   readonly isLoadBalancer: boolean
@@ -30,7 +30,7 @@ export interface ServiceView {
   readonly clusterFamilies: readonly Family[]
   /** spec.clusterIPs. */
   readonly clusterIps?: readonly Ip[] | undefined
-  /** spec.externalIPs: every node forwards packets for them to this Service. */
+  /** The first 16 of spec.externalIPs: every node forwards packets for them to this Service. */
   readonly externalIps?: readonly Ip[]
   readonly familyPolicy: FamilyPolicy
   /** The first entry of spec.ipFamilies. */
@@ -68,15 +68,18 @@ export interface ServiceView {
    * an address, because they need the same nodes.
    */
   readonly backendKey: string
-  /** The annotation keys with the prefix metallb.universe.tf, in the order written. */
+  /** The first annotation keys with the prefix metallb.universe.tf, in the order written. */
   readonly deprecatedAnnotations: readonly string[]
-  /** The finalizers that keep a deleted Service in existence until other programs remove them. */
+  /** The first finalizers that keep a deleted Service in existence until other programs remove them. */
   readonly awaitedFinalizers?: readonly string[]
-  /** The program that last wrote the Service's status, if that was not Clarion. */
+  /**
+   * The program that last wrote the Service's status, if that was not Clarion. Otherwise it is Cilium's LB IPAM, if that is among the
+   * writers.
+   */
   readonly statusWriter?: string | undefined
   /** The other program that last wrote the Service, if Clarion's pool annotation is missing or was replaced. */
   readonly otherWriter?: string
-  /** A message for each annotation that has a prefix of MetalLB or Clarion, but that nothing reads. */
+  /** Messages about annotations that have a prefix of MetalLB or Clarion but that nothing reads, and about labels meant as annotations. */
   readonly unknownAnnotations?: readonly string[]
   /** A message for each setting that does not do what people expect. These are not errors, so they cause no event. */
   readonly hints?: readonly string[]
@@ -105,7 +108,7 @@ export interface AnnouncingNode {
    * the Service.
    */
   readonly interfaces: readonly string[] | undefined
-  /** Why no node answers for the Service, or for one of its addresses. */
+  /** Why no node answers for the Service or for one of its addresses, or that another machine answers too. */
   readonly unanswered?: string
   /** Why the addresses came to this node from another one. */
   readonly lastMove?: string
@@ -180,7 +183,10 @@ export interface SpeakerPodView {
   readonly state: 'starting' | 'ready' | 'terminating'
   /** The kubelet says that the speaker's container does not run, as after a crash. */
   readonly isStopped?: true
-  /** The kubelet's reason why the container does not run, such as ImagePullBackOff, or why it last ended, such as OOMKilled. */
+  /**
+   * The kubelet's reason why the container does not run, such as ImagePullBackOff or OOMKilled. It is unset while the container is being
+   * created.
+   */
   readonly stoppedBy?: string
   /** The time since which the pod is not ready, in milliseconds since the epoch. */
   readonly unreadySince?: number
@@ -201,8 +207,8 @@ export interface PoolView {
   /** creationTimestamp in milliseconds since the epoch. */
   readonly created?: number
   /**
-   * The parts of the pool that nodes, pods, cluster IPs or externalIPs use, in ascending order. They are assigned only if nothing else is
-   * free.
+   * The parts of the pool that nodes, pods, cluster IPs or externalIPs use, in ascending order. They are assigned automatically only if
+   * nothing else is free.
    */
   readonly usedByCluster?: readonly Cidr[] | undefined
   /**
@@ -345,7 +351,10 @@ export type ClaimPhase = 'Assigned' | 'Releasing' | 'Resting'
 
 /** The period for which a released address is kept for its last holder. Times are in milliseconds since the epoch. */
 export interface Cooldown {
-  /** The last holder. The address is also kept for the Services that could share with it. */
+  /**
+   * The last holder, or after a restore the Service that is to return. Except in a move, the address is also kept for the Services that
+   * could share with it.
+   */
   readonly for: ServiceKey | undefined
   readonly since: number
   readonly until: number
@@ -372,8 +381,8 @@ export interface Holder {
   /** The Service's ports on the address. The list is empty if the Service has no sharing key. */
   readonly ports: readonly PortText[]
   /**
-   * What the Service requested while this address met that request. It is absent unless the Service names a reservation, or a pool that
-   * was renamed.
+   * What the Service requested while this address met that request. It is absent unless the Service names a reservation, or a pool that the
+   * address has left, as after a rename.
    */
   readonly met?: MetRequest
   /**

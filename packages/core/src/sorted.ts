@@ -18,7 +18,7 @@ export function firstPlace<T>(sorted: readonly T[], isBefore: (item: T) => boole
 
 /** Returns the index at which `item` stands in a sorted list, or must be inserted. */
 export function placeIn<T>(sorted: readonly T[], item: T, compare: (a: T, b: T) => number): number {
-  // Identity is tested first, because `compare` may not return 0 for equal items, as with `compareIps`.
+  // `item` never counts as before itself, whatever `compare` returns for equal items.
   return firstPlace(sorted, (other) => other !== item && compare(other, item) < 0)
 }
 

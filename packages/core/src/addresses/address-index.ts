@@ -1,16 +1,17 @@
 /**
  * The controller's index of which Service has which address. It is derived from Services and claims, and updated by their watch events. An
  * AddressClaim ("claim") is the stored record of one address, and lists the Services that hold it ("holders"). The index also remembers
- * "planned" addresses, which the allocator has chosen but whose claims no event has confirmed yet. `rebuildAddressIndex` builds the same
- * index from the facts alone.
+ * "planned" addresses, which the allocator has chosen but whose claims no event has confirmed yet. `rebuildAddressIndex` builds the index
+ * from the facts alone, without planned addresses.
  *
- * An address belongs to the holders of its claim. Without a claim it belongs to the Services that it is planned for. Without those it
- * belongs to the oldest Service whose status shows it, and to the Services that can share with that one (`occupancyOf`).
+ * An address belongs first to the holders of its claim, then to the Services that it is planned for, then to those whose status shows it,
+ * the oldest first. A later Service counts only if it can share with the earlier ones (`occupancyOf`). In a cooldown, a claim has the phase
+ * Resting and no holder, and keeps a released address for its former Service (cooldowns.ts).
  *
- * Searches are not scans. Shared addresses have an ordered list for each pool, family and sharing group (sharing.ts), and each pool knows
- * its next free address (pools/pool.ts).
+ * The usual searches are not scans. Shared addresses have an ordered list for each pool, family and sharing group (sharing.ts), and each
+ * pool knows its next free address (pools/pool.ts).
  *
- * An edit of the pools keeps the state of each pool whose addresses are unchanged.
+ * As a rule, an edit of the pools keeps the state of each pool whose addresses are unchanged.
  *
  * A Service may also be "awaited": a claim from a backup keeps an address for it (restored-claims.ts). A "move" is an order of
  * `clarion restore --move`, recorded on a claim, that sends Services back to that address. Each `now` is in milliseconds since the epoch.
@@ -65,6 +66,7 @@ export class AddressIndex {
     labelsOf: (namespace) => this.labelsOf(namespace),
     uses: () => this.#usesByNamespace(),
   }))
+  // This `isAwaited` is unrelated to backups: it tells whether a Service of a sharing group waits for an address.
   readonly #records = new AddressRecords(
     { serviceOf: (key) => this.#services.get(key), isAwaited: (group) => this.#waiting.hasGroup(group) },
     this.constraints,
@@ -72,7 +74,7 @@ export class AddressIndex {
   readonly #claimsByHolder = new ClaimsByService(({ holders }) => holders.map(({ service }) => service))
   /** For each Service, the addresses whose moves send it there or evict it. */
   readonly #claimsByMover = new ClaimsByService(movedBy)
-  /** The addresses whose claims came from a backup and still await a Service. */
+  /** The addresses whose claims still await a Service of a backup, as a holder or by a cooldown. */
   readonly #awaiting = new Set<Ip>()
   /** The LoadBalancer Services of our class. */
   readonly #services = new Map<ServiceKey, ServiceView>()
@@ -188,7 +190,7 @@ export class AddressIndex {
     if (before !== undefined && after !== undefined && sharesAlike(before, after)) return freed
     for (const ip of this.plannedOf(key)) freed = this.#records.refresh(ip) || freed
     for (const claim of this.claimsOf(key)) {
-      if (before === undefined && after !== undefined && isRecorded(claim, after)) continue // the claim is up to date, as for every Service at startup
+      if (before === undefined && after !== undefined && isRecorded(claim, after)) continue // the claim is up to date, as is usual at startup
       freed = this.#records.refresh(claim.address) || freed
     }
     return freed
@@ -231,8 +233,8 @@ export class AddressIndex {
   }
 
   /**
-   * Records the text of the Service's lasting events, such as a refusal, and what the Service waits for. Returns true if the text differs
-   * from the last one, so that the events must be recorded.
+   * Records the text of the events about the Service's lasting state, such as a refusal, and what the Service waits for. Returns true if
+   * the text differs from the last one, so that the events must be recorded.
    */
   noteDecided(key: ServiceKey, refusal: string | undefined, waitsFor: WaitsFor): boolean {
     const service = this.#services.get(key)
@@ -380,8 +382,8 @@ export class AddressIndex {
   }
 
   /**
-   * Returns the Services to plan again after a change of an address. With `before`, the address's previous claim, holders whose entries
-   * did not change are left out.
+   * Returns the Services to plan again after a change of an address. `before` is the version of its claim on the other side of the change.
+   * Its holders count too, but those of a shared claim are left out if nothing changes for them.
    */
   concerned(ip: Ip, before?: ClaimView): ReadonlySet<ServiceKey> {
     const { claim, shownBy, plannedFor } = this.#records.at(ip)
@@ -425,7 +427,7 @@ export class AddressIndex {
     }
   }
 
-  /** Sorts Services by creation time, then by uid. If two statuses show one address, the older Service keeps it. */
+  /** Sorts Services by creation time, then by uid. If two statuses show an address that has no claim, the older Service keeps it. */
   #byAge(keys: readonly ServiceKey[]): readonly ServiceKey[] {
     const age = (key: ServiceKey) => this.#services.get(key) ?? { created: 0, uid: '' }
     return keys.toSorted((a, b) => age(a).created - age(b).created || (age(a).uid < age(b).uid ? -1 : 1))

@@ -75,7 +75,8 @@ function stretchOfHolding(holding: Holding, reserved: Reserved): Stretch {
 }
 
 /**
- * Divides a pool's ranges into stretches. `held` must be sorted. A held address comes first, then a reservation, then the cluster's use.
+ * Divides a pool's ranges into stretches. `held` must be sorted. If several states fit an address, `held` wins, then a reservation, then
+ * the cluster's use.
  */
 function planPool(view: PoolView, held: readonly Stretch[], reserved: Reserved): PoolPlan {
   const ofCluster = (view.usedByCluster ?? []).map(spanOfCidr)

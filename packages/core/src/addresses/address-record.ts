@@ -1,7 +1,7 @@
 /**
  * The storage behind the AddressIndex: a record for each address in use. An address is in use if it has an AddressClaim, if a Service's
- * status shows it, or if it is "planned": chosen for a Service whose claim is not written yet. Each change also updates the pools, the
- * shared addresses, the cooldowns and the quotas.
+ * status shows it, or if it is "planned": chosen for a Service whose claim is not written yet. A claim that cannot be read counts too
+ * (`hidden`). Each change also updates the pools, the shared addresses, the cooldowns and the quotas.
  */
 
 import { familyOf, type Ip } from '@clarion/inet'
@@ -52,7 +52,7 @@ export class AddressRecords {
   /** Looks up an address in the new pools. Returns true if its Services must be planned again. */
   #placeInPools(ip: Ip, pools: Pools | undefined): boolean {
     const before = this.#positions.get(ip)
-    // An edit keeps the Pool object if its addresses are unchanged, and the address is then still marked as taken in it.
+    // If the edit has kept the Pool object (pools/pools.ts), the address is still marked as taken in it.
     if (before !== undefined && pools?.get(before.pool.name) === before.pool) return pools.hasChangedAllocation(before.pool)
     this.#positions.delete(ip)
     this.#take(ip)

@@ -3,10 +3,10 @@
  * performs a planned write applies these rules to the stored claim, and writes the result by compare-and-swap. So Services that cannot
  * share never hold one address, even if their plans were made from outdated facts.
  *
- * A release has three steps: the holder is "marked" with the resourceVersion of its Service, the Service's status is cleared, and the
- * holder is removed. The last step names the mark that it expects, in `since`. A claim in cooldown (phase Resting) has no holder, so no
- * status is written from it. Such a claim keeps its uid while holders come and go, so only the mark tells their releases apart: a
- * controller that was paused before it deleted the claim has an old mark, and is refused.
+ * A release has three steps: the holder is "marked" with the resourceVersion of its Service, the address is removed from the Service's
+ * status, and the holder is removed. The last step names the mark that it expects, in `since`. A claim in cooldown (phase Resting) has no
+ * holder, so no status is written from it. Such a claim keeps its uid while holders come and go, so only the mark tells their releases
+ * apart: a controller that was paused before it deleted the claim has an old mark, and is refused.
  *
  * The holders of a shared claim have one sharing key and the same backends, and no port twice. Each change of the holders is valid for one
  * version of the claim only, so two Services cannot join with one port at the same moment. Until a marked holder is removed, its ports are

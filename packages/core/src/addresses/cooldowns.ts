@@ -8,7 +8,8 @@
  *
  * - Another Service gets an address in cooldown only if none of its pools has a free one, or on request. If the cooldown is strict, it does
  *   not get it at all. Services that could share the address with its former holder do not count as others.
- * - The current annotation decides whether a cooldown is strict. The annotation at the time of the release decides how long it lasts.
+ * - The current annotation decides whether a cooldown is strict. The annotation at the time of the release decides how long it lasts, but
+ *   removing the annotation ends it.
  *
  * A restore from a backup and `clarion restore --move` also use cooldowns (`isRestored`), even in a pool that asks for none.
  */
@@ -98,7 +99,7 @@ export class CooldownAddresses {
     const name = heapKey(pool.name, familyOf(ip))
     const heap = this.#byRelease.get(name) ?? new Heap<CooldownAddress>((a, b) => compareRelease(a, b) < 0)
     this.#byRelease.set(name, heap)
-    // At least half of the heap's entries are outdated by now, so they are dropped.
+    // Outdated entries are dropped once they are certain to make up most of the heap.
     if (heap.size > 2 * this.#all.size) heap.keep((entry) => this.#isCurrent(entry))
     heap.push(inCooldown)
   }
@@ -125,7 +126,7 @@ function compareRelease(a: CooldownAddress, b: CooldownAddress): number {
   return a.cooldown.since - b.cooldown.since || compareIps(a.claim.address, b.claim.address)
 }
 
-/** Returns the keys of `#kept` for an address: its former holder and that Service's sharing group. */
+/** Returns the keys of `#kept` for an address: the Service that it is kept for, and the claim's sharing group. */
 function beneficiariesOf({ claim, cooldown }: CooldownAddress): readonly string[] {
   // A claim with an order of `clarion restore --move` still has the sharing key of the Service that had to leave, so the address is not
   // kept for that group.

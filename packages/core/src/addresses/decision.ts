@@ -19,7 +19,10 @@ export interface AllocationRequest {
   readonly oneIsEnough: boolean
   /** The exact addresses that the Service requests, if any. They fit `families`. */
   readonly ips: readonly Ip[]
-  /** The reservation that the Service's addresses must come from, if it requests one and no exact addresses. */
+  /**
+   * The reservation that the Service's addresses must come from, if it requests one and no exact addresses. The search also puts a
+   * reservation here that binds the Service or its namespace, while it tries that one.
+   */
   readonly reservation: Reservation | undefined
   /**
    * Why the request is unreadable, contradictory, or names something that the Service cannot use. It then gets no new address, but this
@@ -27,13 +30,13 @@ export interface AllocationRequest {
    */
   readonly invalid: Refusal | undefined
   /**
-   * The Service's own addresses, in this order: claimed, planned, shown in its status, restored from a backup. Within the first three
-   * groups, IPv4 and lower addresses come first.
+   * The Service's own addresses that it can still hold, in this order: claimed, planned, shown in its status, restored from a backup.
+   * Within the first three groups, IPv4 and lower addresses come first.
    */
   readonly own: readonly Ip[]
   /**
-   * The addresses of a deleted Service of the same name, which claims, cooldowns or NetBox still record. Within a pool, they are preferred
-   * to all but `own`.
+   * The former addresses of this Service or of a deleted one with its name, which claims, cooldowns or NetBox still record. Within a pool,
+   * they are preferred to all but `own`.
    */
   readonly inherited: readonly Ip[]
   /** The addresses that the Service has now, and must hand over to other Services because of `clarion restore --move`. */
@@ -124,7 +127,7 @@ export type Refusal =
   // `by` is undefined if `node` has the address, or if its claim cannot be read.
   | { readonly why: 'AddressTaken'; readonly ip: Ip; readonly by: ServiceKey | undefined; readonly node?: string }
   | { readonly why: 'AddressReleasing'; readonly ip: Ip; readonly by: ServiceKey | undefined }
-  | { readonly why: 'AddressResting'; readonly ip: Ip; readonly until: number } // the Service requests an address in cooldown
+  | { readonly why: 'AddressResting'; readonly ip: Ip; readonly until: number } // the Service requests an address in a strict cooldown
   | { readonly why: 'AddressResting'; readonly pool: string } // the pool has no other addresses
   | {
       readonly why: 'SharingDiffers'

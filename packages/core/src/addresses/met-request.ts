@@ -18,7 +18,7 @@ export function findMetRequest({ uid, request, allocatedFromPool }: ServiceView,
 
 /**
  * Returns what the claim must record for the Service, now that its address lies in `pool`. `isMet` says that the address meets the whole
- * request. The requested pool is recorded only after a rename, because otherwise the claim names it anyway.
+ * request. The requested pool is recorded only if the address has left it, as after a rename, because otherwise the claim names it anyway.
  */
 export function metRequestToRecord(
   service: ServiceView,

@@ -2,6 +2,10 @@
  * Which pool may assign an address, and which address of a pool or of a reservation comes next.
  *
  * These functions only look: an address counts as taken once the caller records it in the index.
+ *
+ * Several clusters can share a pool's range through NetBox, an external inventory of IP addresses. `clarion netbox` syncs the pool with it,
+ * and excludes, by an AddressReservation, the addresses that are not recorded there for this cluster. A range that no sync has covered yet
+ * is "unseen": nothing excludes its addresses, although other clusters may use them.
  */
 import type { Family, Ip } from '@clarion/inet'
 import type { Pool } from '../pools/pool.ts'
@@ -21,10 +25,7 @@ export function findAssignablePool(index: AddressIndex, ips: readonly Ip[]): Poo
   return { why: 'NotInOnePool', ips, pools: pools.flatMap((pool) => pool?.name ?? []) }
 }
 
-/**
- * Returns the free address that a pool assigns next. A pool that other clusters share through NetBox assigns only from the ranges that a
- * sync has covered. The others are "unseen".
- */
+/** Returns the free address that a pool assigns next. It skips the ranges that no sync with NetBox has covered yet. */
 export function findNextFree(index: AddressIndex, pool: Pool, family: Family): Ip | undefined {
   const unseen = index.constraints.unseenIn(pool.name)
   if (unseen.length === 0) return pool.nextFree(family)
@@ -38,8 +39,8 @@ export function findNextFree(index: AddressIndex, pool: Pool, family: Family): I
 }
 
 /**
- * Returns the lowest address of a reservation in a pool that the Service can hold, or why it may not gain that address. It returns
- * undefined if there is no such address. The scan passes each address of the reservation that is in use, which is cheap because
+ * Returns an address of a reservation in a pool that the Service can hold, as a rule the lowest, or why it may not gain that address. It
+ * returns undefined if there is no such address. The scan passes each address of the reservation that is in use, which is cheap because
  * reservations are small or lightly used.
  */
 export function findLowestReserved(
@@ -52,7 +53,7 @@ export function findLowestReserved(
   const { reserved } = index.constraints
   const spans = reserved.ownOf(reservation).filter((span) => span.family === family)
   const isOpen = (ip: Ip) => index.poolAt(ip) === pool && !leaves?.includes(ip) && index.whyNotHold(ip, service) === undefined
-  // Naming a reservation of one address is a request for that address.
+  // If the reservation lists one address of this family, a Service that names it, or that its autoBind names, requests that address.
   const isNamed = service.request.reservation === reservation.name || reservation.autoBind.has(service.key)
   const listed = reservation.entries.filter(({ span }) => span.family === family)
   const isRequested = isNamed && listed.length === 1 && listed.every(({ span }) => span.first === span.last)
@@ -60,7 +61,8 @@ export function findLowestReserved(
   let inCooldown: Ip | undefined
   for (const span of spans) {
     for (const ip of pool.addressesIn(span)) {
-      // `isKept`: a person has entered data in the address's NetBox record, so this search takes it only on request.
+      // `isKept`: the address's NetBox record has data of a person or of a former cluster. So that no other Service gets the address by
+      // chance, this search takes it only on request.
       if (!isOpen(ip) || (reserved.isKept(ip) && !isRequested)) continue
       if (!index.inCooldown.get(ip)?.cooldown.isRestored) return index.whyNotGain(ip, service, now) ?? ip
       inCooldown ??= ip

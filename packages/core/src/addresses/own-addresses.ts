@@ -15,7 +15,7 @@ export function assignedTo(index: AddressIndex, service: ServiceView): readonly 
   return claimed.length > 0 ? claimed : service.ips
 }
 
-/** Returns the addresses that the Service is offered before any new one: its own, and those of a deleted Service of the same name. */
+/** Returns the addresses that the Service is offered before any new one: its own, and those that a Service of its name had before. */
 export function addressesFor(
   index: AddressIndex,
   service: ServiceView,
@@ -29,7 +29,7 @@ export function addressesFor(
   // Claims are listed by the Service's name, so those without its uid belong to a deleted Service of that name.
   const former = claims.flatMap(({ address, holders }) => (holders.some((holder) => holder.uid === uid) ? [] : address))
   const inCooldown = index.inCooldown.keptFor(key).filter((ip) => index.mayCoolDown(ip))
-  // `reserved.keptFor` has the addresses that NetBox records for this name, together with data that a person has entered.
+  // `reserved.keptFor` has the addresses that NetBox records for this name, in records with data of a person or of a former cluster.
   const inherited = [...former, ...inCooldown, ...index.constraints.reserved.keptFor(key)]
   const restored = index.restoredFor(service, now).filter((ip) => index.whyNotGain(ip, service, now) === undefined)
   const own = new Set([...claimed, ...planned, ...service.ips.toSorted(compareIps), ...restored])

@@ -21,7 +21,7 @@ export interface AddressFacts {
   readonly assumesSync?: boolean | undefined
 }
 
-/** Builds the same index that the watch events of these objects would lead to. */
+/** Builds the same index that the watch events of these objects would lead to, before any Service is planned. */
 export function rebuildAddressIndex(facts: AddressFacts): AddressIndex {
   const index = new AddressIndex(facts.lbClass, { assumesSync: facts.assumesSync === true })
   index.useReservations(facts.reservations?.values() ?? [])

@@ -16,8 +16,8 @@ export const CLAIM_WAITS_MS = 300_000
 export const RESTORED_COOLDOWN_MS = 86_400_000
 
 /**
- * Returns the end of a wait of `ms` that began at `since`, or undefined if it is over. `since` comes from the API server's clock. A wait
- * that begins `ms` or more in the future is ignored, so that a wrong clock cannot make it last.
+ * Returns the end of a wait of `ms` that began at `since`, or undefined if it is over. `since` comes from another clock: the API server's,
+ * or for a move the command's. A wait that begins `ms` or more in the future is ignored, so that a wrong clock cannot make it last.
  */
 export function endOfWait(since: number | undefined, ms: number, now: number): number | undefined {
   return since !== undefined && Math.abs(now - since) < ms ? since + ms : undefined

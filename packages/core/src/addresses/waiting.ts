@@ -8,7 +8,7 @@ import type { ServiceKey } from '../facts.ts'
 export type WaitsFor = 'Nothing' | 'Address' | 'Pools'
 
 export class WaitingServices {
-  /** The text of the lasting events that were last recorded for each Service. */
+  /** For each Service, the text of the last events about a lasting state, such as a refusal. */
   readonly #reported = new Map<ServiceKey, string>()
   /** The sharing group of each Service that waits for an address. */
   readonly #groupOf = new Map<ServiceKey, string | undefined>()

@@ -169,15 +169,15 @@ function fromAnyPool(request: AllocationRequest, index: AddressIndex): Found | R
 }
 
 /**
- * Which addresses a search may use: `free` ones only, with `resting-too` also those in cooldown for other Services, and with `all` also
- * those that nodes, pods or cluster IPs use.
+ * Which unused addresses a search may take. `free` permits the free ones, and those in cooldown for the Service or its sharing group.
+ * `resting-too` adds those in cooldown for others, and `all` those that nodes, pods, cluster IPs or spec.externalIPs use.
  */
 type Supply = 'free' | 'resting-too' | 'all'
 
 /**
- * Repeats `attempt` with ever wider supplies, until the Service gets all its addresses. So an address that is in cooldown for another
- * Service, or that the cluster itself uses, is assigned only if none of the tried pools has anything else. If no attempt succeeds fully, it
- * returns the first partial result, or else the first limit, or else `exhausted`.
+ * Repeats `attempt` with ever wider supplies, until the Service gets all its addresses. So an address that is in cooldown for a Service
+ * outside its sharing group, or that the cluster itself uses, is taken only if no tried pool can serve the Service without it. If no
+ * attempt succeeds fully, it returns the first partial result, or else the first limit, or else `exhausted`.
  */
 function bestSupply(
   index: AddressIndex,
@@ -282,9 +282,9 @@ function limitWord({ why }: Refusal): Missing['says'] {
 }
 
 /**
- * Finds an address of one family in one pool. In order of preference, it is the Service's own, the lowest that it can share, one in
- * cooldown for its sharing group, or a free one. Sharing comes early because it saves addresses. Returns undefined if the pool has none,
- * and a refusal if something else keeps the Service from the pool's addresses.
+ * Finds an address of one family in one pool. In order of preference, it is one that the Service has or had, the lowest that it can share,
+ * and then the lowest of `request.reservation` if that is set, or else an unused one. Sharing comes early because it saves addresses.
+ * Returns undefined if the pool has none, and a refusal if something else keeps the Service from the pool's addresses.
  */
 export function addressIn(
   pool: Pool,
@@ -303,8 +303,8 @@ export function addressIn(
   if (ownIp !== undefined) return ownIp
   const mayGain = (ip: Ip) => reserved.of(ip) === reservation && index.whyNotGain(ip, service, now) === undefined
   const mayHold = (ip: Ip) => !leaves?.includes(ip) && mayGain(ip) && index.whyNotHold(ip, service) === undefined
-  // `isKept`: a person has entered data in the address's NetBox record. Such an address is shared only while a Service uses it, and a claim
-  // from a backup whose Services are all still missing does not prove that.
+  // `isKept`: the address's NetBox record has data of a person or of a former cluster. Such an address is shared only while a Service uses
+  // it, and a claim from a backup whose Services are all still missing does not prove that.
   const mayJoin = (ip: Ip) => mayHold(ip) && !(reserved.isKept(ip) && awaitsAllHolders(index.claimAt(ip)))
   const shared = index.shared.lowest(pool.name, family, service, mayJoin)
   if (shared !== undefined) return shared
@@ -360,8 +360,8 @@ export interface PoolAnswer {
 }
 
 /**
- * Tells for each pool whether it could serve the Service, for `clarion explain`. The pools come in the order in which they would be
- * tried, followed by the others by name. A Decision does not include this, because there may be many pools.
+ * Tells for each pool whether it could serve the Service, for `clarion explain`. The pools with autoAssign come first, in the order of an
+ * automatic assignment, and then the others by name. A Decision does not include this, because there may be many pools.
  */
 export function explainPools(service: ServiceView, index: AddressIndex, now: number): readonly PoolAnswer[] {
   const { pools } = index

@@ -164,7 +164,10 @@ function whyNotOffered(ips: readonly Ip[], service: ServiceView, index: AddressI
   return why === 'NamespaceUnknown' ? undefined : why
 }
 
-/** Whether these addresses meet the Service's request: they lie in the pool and reservation that it names, or did so earlier. */
+/**
+ * Whether these addresses meet the Service's request: they fit its families and requested IPs, and lie in the pool and reservation that it
+ * names, or did so earlier.
+ */
 function meetsRequest(service: ServiceView, ips: readonly Ip[], index: AddressIndex): boolean {
   const { request, clusterFamilies, familyPolicy } = service
   const families = ips.map(familyOf)
@@ -175,7 +178,7 @@ function meetsRequest(service: ServiceView, ips: readonly Ip[], index: AddressIn
   return ips.every((ip) => {
     const claim = claimOf(service, ip, index)
     const met = findMetRequest(service, claim)
-    // An address that another load balancer has assigned comes from no known pool, so it is taken to be from the requested one.
+    // If no pool is known for the address, as when another load balancer has assigned it, it is taken to be from the requested one.
     const pool = met.pool ?? index.poolAt(ip)?.name ?? claim?.pool ?? service.allocatedFromPool ?? request.pool
     const isReserved = met.reservation === request.reservation || (reservation !== undefined && reservationHas(reservation, ip))
     return (request.pool === undefined || request.pool === pool) && isReserved

@@ -1,6 +1,6 @@
 /**
  * The texts about a decision: the message of each refusal, the events of a Service, and its condition clarion.dev/AddressAssigned. Events
- * use MetalLB's reasons and messages, because people search for them.
+ * that MetalLB has too use its reasons and messages, because people search for them.
  *
  * A "release hold" lets many Services keep addresses that an edit of the configuration would take, until an operator confirms the edit
  * (evaluate-losses.ts). In a decision, `lost` says why the Service could not keep its addresses, and `additional` why a PreferDualStack
@@ -117,8 +117,9 @@ function warning(reason: string, message: string): ServiceEvent {
   return { type: 'Warning', reason, message }
 }
 
-// The condition clarion.dev/AddressAssigned is True with the addresses and their pool, or False with the reason and message of the
-// refusal. True is written together with the status, so that it costs no request. Other changes are written later (`assignedStep`).
+// The condition clarion.dev/AddressAssigned is True with the addresses and their pool, or without an address False, with the reason and
+// message of the refusal. A write of the status includes the condition, so that it costs no request. Other changes are written later
+// (`assignedStep`).
 
 /** The wanted condition. Undefined means that the Service must have none, and `as-it-is` that the present one stays. */
 export type AssignedCondition = ConditionView | 'as-it-is' | undefined

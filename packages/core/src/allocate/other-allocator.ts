@@ -28,8 +28,9 @@ export const NO_OTHERS: Others = { seen: new Map(), active: false }
 export type WrittenStatus = Pick<ServiceView, 'uid' | 'ips' | 'allocatedFromPool'>
 
 /**
- * Whether a change of a Service looks like a foreign write. The suspicion is confirmed only when our claim of the address succeeds, which
- * proves that no other claim existed. `index` must be from before the change. `before` is undefined if the Service was not known.
+ * Whether a change of a Service looks like a foreign write. The suspicion is confirmed when our writes for the Service succeed, which
+ * proves that no other claim existed, or at once while another allocator is active. `index` must be from before the change. `before` is
+ * undefined if the Service was not known.
  */
 export function looksForeign(
   before: WrittenStatus | undefined,

@@ -124,9 +124,9 @@ function gainsUnrequested(service: ServiceView, { index, lbClass, now }: Allocat
 }
 
 /**
- * Marks all requested addresses as planned, before another Service takes them or the last room in their quota. `planOrder` is not enough
- * for that, because a Service is not planned while its writes are in flight. Returns true if a waiting Service may now be able to share
- * one of the addresses.
+ * Marks the requested addresses as planned for the Services that can have them, before another Service takes them or the last room in their
+ * quota. `planOrder` is not enough for that, because a Service is not planned while its writes are in flight. Returns true if a waiting
+ * Service may now be able to share one of the addresses.
  */
 function setAsideRequested(facts: AllocationFacts): boolean {
   const { services, index, now } = facts

@@ -42,8 +42,8 @@ export class ReleaseGuard {
   }
 
   /**
-   * Updates `state`. Call it at startup, after each edit by an operator, and when a delay ends. O(Services) It does nothing before the
-   * first valid configuration.
+   * Updates `state`. Call it at startup, after each edit by an operator, and when a delay ends. It does nothing before the first valid
+   * configuration. O(Services)
    */
   evaluateLosses(): void {
     const { services, index, lossContext, wallNow, onEvaluated } = this.#options

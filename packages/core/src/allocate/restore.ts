@@ -11,10 +11,10 @@
  * The annotation `status.clarion.dev/backup` has a copy of what cannot be computed again. On a Service it holds the name and the
  * addresses, and nothing that would differ after the Service is created again.
  *
- * - A Service without an address counts as restored if its annotation names an address. If the annotation names none, the Service counts
- *   as restored while it has no condition, or a condition that marks it as restored.
- * - A claim counts as restored if it lacks `status.since`, or if `metadata.managedFields` shows that another program created it.
- *   Clocks cannot tell: a claim may be restored within a second of its creation.
+ * - A Service without an address counts as restored if its annotation has the Service's own name and an address. If it has the name and no
+ *   address, the Service counts as restored while it has no condition, or a condition that marks it as restored.
+ * - A claim counts as restored if it lacks `status.since`, or if `metadata.managedFields` shows that another program created it. That ends
+ *   when it awaits no holder any more. Clocks cannot tell: a claim may be restored within a second of its creation.
  * - Each change of a restored claim is one write, so no crash forgets its address. No status is written for a uid from the backup, so a
  *   release skips the phase Releasing, whose purpose is to stop such writes.
  * - When a restored Service arrives, it replaces the holder of its name in the claim. The same write lists the holders that are still

@@ -3,8 +3,8 @@
  * each speaker applies that itself (elect.ts).
  *
  * A "candidate" is a node that may announce the Service. The candidates are sorted by a hash of node and address (`rank`), so that all
- * speakers compute the same order. A candidate is "unavailable" if its Node has the condition NetworkUnavailable. To save memory, the
- * optional lists of an Announcement are left out when they would tell no candidates apart.
+ * speakers compute the same order. A candidate is "unavailable" if its Node has the condition NetworkUnavailable. To save memory, an
+ * Announcement has its optional lists only in the cases that need them.
  */
 import type { Ip } from '@clarion/inet'
 import { type AdvertisementView, type ConflictPolicy, compact, type NodeView, type ServiceKey } from '../facts.ts'
@@ -14,7 +14,10 @@ import { updateElectionOrder } from './elect.ts'
 import type { AnnounceFacts } from './facts.ts'
 import type { Rank } from './rank.ts'
 
-/** The nodes that may announce a Service, in order. One owner announces all of its addresses. */
+/**
+ * The nodes that may announce a Service, in order. All its addresses have this order, so as a rule they have one owner. A node's lack of
+ * IPv6 can split them.
+ */
 export interface Announcement {
   readonly service: ServiceKey
   /**
@@ -36,7 +39,10 @@ export interface Announcement {
    * available ones are cordoned, these are the available ones. It is undefined if all candidates are alike.
    */
   readonly lasting?: readonly string[] | undefined
-  /** The candidates with the condition NetworkUnavailable, if any. MetalLB leaves them out, so they come last in each order. */
+  /**
+   * The candidates with the condition NetworkUnavailable, if any. They come last, so that each order begins like that of MetalLB, which
+   * leaves them out.
+   */
   readonly unavailable?: readonly string[] | undefined
   /**
    * With externalTrafficPolicy Local, the candidates whose pods all terminate, while another candidate has a ready pod. They keep their

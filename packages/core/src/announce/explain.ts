@@ -16,7 +16,7 @@ export type Standing =
   | 'PodsTerminating' // its pods all terminate, so it answers only if no node with a ready pod can
   | 'Returning' // it ranks before the owner, and takes the address once the owner has heard its heartbeats for long enough
   | 'WaitsForProxy' // it has just booted and its service proxy is not ready, so it takes no address from a living node
-  | 'WaitsForCNIAgent' // it has not forwarded since its boot, so it answers only if no other node can
+  | 'WaitsForCNIAgent' // it has had Cilium's taint since its boot, so it answers only if no other node can
   | 'Unhealthy' // its health makes it rank last
   | 'NoSpeaker' // it could announce, but its speaker is no gossip member
   | 'NodeUnknown' // its speaker is a gossip member, but the cluster has no such Node
@@ -28,7 +28,10 @@ const FAILED_CHECKS: readonly (string | undefined)[] = ['ForwardingOff', 'ProxyU
 /** A node that waits for its service proxy does not rank last. It keeps its rank, and only takes no address from a living node. */
 const ranksLast = (health: NodeHealth | undefined): boolean => health?.effect === 'RanksLast' && health.reason !== 'WaitsForProxy'
 
-/** Predicts which node owns the address once no failover is in progress. It ranks the nodes as the speakers do. */
+/**
+ * Predicts which node owns the address once no failover is in progress. It ranks the nodes as the speakers do, but does not know which
+ * nodes lack IPv6.
+ */
 export function expectedOwner(announcement: Announcement, alive: ReadonlySet<string>, health?: HealthByNode): string | undefined {
   const { candidates, terminating, unavailable } = announcement
   // `wanted` has the best class of candidates: if possible, those with a ready pod that are neither cordoned nor without a pod network.
@@ -75,7 +78,7 @@ export function explain(
     if (!alive.has(node)) return 'NoSpeaker'
     if (announcement.terminating?.includes(node)) return 'PodsTerminating'
     if (announcement.unavailable?.includes(node)) return 'NodeNetworkUnavailable'
-    // `lasting` has the candidates that are neither cordoned nor unavailable, and the unavailable ones were handled above.
+    // A candidate that `lasting` lacks is cordoned or unavailable, and the unavailable ones were handled above.
     if (announcement.lasting?.includes(node) === false) return 'Cordoned'
     return at < ownerAt ? 'Returning' : 'NotOwner'
   }

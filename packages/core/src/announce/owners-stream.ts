@@ -13,7 +13,7 @@ export const OWNERS_PING_MS = 3_000
 export interface OwnersLine {
   readonly apiVersion: typeof STATE_VERSION
   readonly at: string
-  /** This field and the next three are missing from a line that has no news for them. */
+  /** This field and the next three are missing from a line that has no changes for them. */
   readonly speaker?: SpeakerSummary | undefined
   readonly addresses?: readonly AddressState[] | undefined
   /** The stream no longer names an owner for these addresses. */

@@ -94,7 +94,7 @@ export interface LinkState {
   readonly refused: string | null
   /** The link's MAC address. Missing before 0.2.0. */
   readonly mac?: string | undefined
-  /** The link has no carrier, and is the node's only path into the subnet of an announced address. Missing before 0.13.0. */
+  /** The link has no carrier, and its subnet has an announced address that no link with a carrier reaches. Missing before 0.13.0. */
   readonly isNeeded?: boolean | undefined
 }
 
@@ -113,13 +113,16 @@ export interface OwnerState {
    * there. Missing before 0.3.0.
    */
   readonly standsInFor?: string | undefined
-  /** False means that this speaker is the owner, but does not answer. */
+  /** False means that this speaker is the owner, but does not answer. Only `/explain` has this field. */
   readonly answered?: boolean | undefined
-  /** Whether a subnet of this speaker's node has the address. Missing if one of its links has no address or no IPv6, and before 0.3.0. */
+  /**
+   * Whether a subnet of this speaker's node has the address. Missing if that cannot be told, as when a link has no address, and before
+   * 0.3.0.
+   */
   readonly inSubnet?: boolean | undefined
   /** If the owner differs between links: the node that answers on each link of this speaker's node. */
   readonly holders?: readonly LinkOwner[] | undefined
-  /** Another machine that answers for the address, if the owner has found one. */
+  /** Another machine that answers for an address of this speaker's node. Only `/explain` has this field. */
   readonly conflict?: MachineState | undefined
 }
 
@@ -139,7 +142,7 @@ export interface LinkOwner {
 
 export interface AddressState extends OwnerState {
   readonly service: string
-  /** The links on which the address is answered. The list may be empty. */
+  /** The links on which this speaker's node answers for the address. The list may be empty. */
   readonly interfaces: readonly string[]
 }
 

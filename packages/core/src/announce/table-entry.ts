@@ -4,7 +4,7 @@ import { type Announcement, type Interfaces, interfacesOn } from './announce.ts'
 
 /**
  * All that the speaker's worker thread needs to elect the owner of one address and to answer for it. It is plain data, because it is sent
- * from the main thread. All lists have names of nodes.
+ * from the main thread. All lists but `interfaces` have names of nodes.
  */
 export interface TableEntry {
   readonly address: Ip
@@ -25,7 +25,7 @@ export interface TableEntry {
   readonly unavailable?: readonly string[] | undefined
   /** The candidates whose pods all terminate, while another candidate has a ready pod. Undefined means none. */
   readonly terminating?: readonly string[] | undefined
-  /** The address whose hashes give the order. It is the first address of the Service, so that all its addresses have one owner. */
+  /** The address whose hashes give the order. It is the first address of the Service, so that all its addresses have one order. */
   readonly rankedBy: Ip
   /** The interfaces on which this node announces the address. The list is empty if no advertisement selects the node. */
   readonly interfaces: Interfaces

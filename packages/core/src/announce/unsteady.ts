@@ -1,6 +1,6 @@
 /**
- * Finds "unsteady" nodes, whose heartbeats the other speakers lose again and again. The web UI, `doctor` and the alert
- * ClarionNodeLostRepeatedly share these numbers and texts.
+ * Finds "unsteady" nodes, whose heartbeats the other speakers lose again and again. The web UI and `doctor` use these numbers and texts,
+ * and the alert ClarionNodeLostRepeatedly has its own copy of them.
  */
 
 /** The window in which a speaker counts its losses of a node's heartbeats. */

@@ -63,8 +63,8 @@ export interface PoolsInCluster {
 }
 
 /**
- * Adds `usedByCluster` and `nodeIps` to the pools, and warns of the overlaps. O((pools + networks) log pools) The search assumes that the
- * pools do not overlap each other.
+ * Adds `usedByCluster` and `nodeIps` to the pools, and warns of the overlaps. The search assumes that the pools do not overlap each other.
+ * O((pools + networks) log pools)
  */
 export function poolsInCluster(pools: readonly PoolView[], networks: ClusterNetworks): PoolsInCluster {
   const byFamily = Map.groupBy(

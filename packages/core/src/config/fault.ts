@@ -5,7 +5,7 @@ export interface ConfigFault {
   readonly object: string
   /** The path of the field, such as `spec.addresses[1]`. */
   readonly field: string
-  /** The faulty value. It is empty if the problem is that something is missing. */
+  /** The faulty value. It may be empty, as when something is missing. */
   readonly entry: string
   /** A message that stands alone, because it names object and field. It contains MetalLB's wording where other tools search for that. */
   readonly message: string

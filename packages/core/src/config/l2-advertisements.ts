@@ -80,7 +80,8 @@ function warnOfImpossibleNames(interfaces: readonly string[], place: Place): rea
 }
 
 /**
- * Removes from each advertisement the pools that an earlier one already announces in the same way. One that has no pool left is dropped.
+ * Removes from each advertisement the pools that an earlier one already announces in the same way. One that loses all its pools that way is
+ * dropped.
  */
 function withoutRepeats(advertisements: readonly AdvertisementView[]): readonly AdvertisementView[] {
   const poolsByEffect = new Map<string, Set<string>>()

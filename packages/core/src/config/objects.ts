@@ -26,7 +26,6 @@ export interface IPAddressPoolSpec {
   readonly autoAssign: boolean
   readonly avoidBuggyIPs: boolean
   /** Restricts the pool to certain namespaces or Services. */
-  /** Pins the pool to namespaces or Services. */
   readonly serviceAllocation?: ServiceAllocationSpec | null | undefined
 }
 

@@ -93,7 +93,8 @@ function doubtsAbout({ place, index, written, cidrs }: AddressEntry): readonly C
 
 const spanOf = (cidr: Cidr): string => `${ipFromInt(cidr.first, cidr.family)}-${ipFromInt(cidrLast(cidr), cidr.family)}`
 
-// Clarion's annotations on an IPAddressPool. MetalLB accepts a pool whatever they say, so an invalid one is ignored with a warning.
+// Clarion's annotations on an IPAddressPool. MetalLB accepts a pool whatever they say, so an invalid one is no error, and only causes a
+// warning.
 const COOLDOWN_ANNOTATION = 'clarion.dev/rest-released'
 export const ORDER = 'clarion.dev/order'
 export const CONFLICT = 'clarion.dev/conflict'

@@ -14,7 +14,7 @@ import { readPools } from './pools.ts'
 export interface ConfigContext extends ClusterNetworks {
   /** The last valid configuration. Its BGP part stays in force where the new BGP objects have errors. */
   readonly before?: Configuration | undefined
-  /** The node of the speaker that reads. Only the BGP objects that apply to this node are validated. */
+  /** The node of the speaker that reads. If it is among the nodes, only the BGP problems that affect it are returned. */
   readonly node?: string | undefined
 }
 

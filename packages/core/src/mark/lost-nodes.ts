@@ -35,11 +35,11 @@ export const LOST_NODE_VERDICTS = [
 export type LostNodeVerdict = (typeof LOST_NODE_VERDICTS)[number]
 
 /**
- * The result of a TCP connection to a node's gossip port. `refused` means that the node's kernel is alive, but no speaker listens. `silent`
- * means that no answer came.
+ * The result of a TCP connection to a node's gossip port. `silent` means that no answer came, or that the node is unreachable. `refused` is
+ * any other failure: as a rule the node's kernel is alive, but no speaker listens.
  */
 export type ProbeAnswer = 'accepted' | 'refused' | 'silent'
-/** One round of probes: the answers of the lost node and of its reporters, which were all probed at the same moment. */
+/** The answers of a lost node and of its reporters, to probes that were all sent at the same moment. */
 export type ProbeTry = ReadonlyMap<string, ProbeAnswer>
 
 /**
@@ -71,8 +71,8 @@ export class LostNodes {
   /** For each node whose marks were undone, until when its pods are not marked. */
   readonly #sparedUntil = new Map<string, number>()
   /**
-   * For each node, the number of routine probes that it has not answered since its last answer. A node that has never answered has no
-   * entry.
+   * For each node, the number of routine probes that it has not answered since its last answer. Probes during a confirmed loss do not
+   * count. A node that has never answered has no entry.
    */
   readonly #unanswered = new Map<string, number>()
 
@@ -129,7 +129,8 @@ export class LostNodes {
 
   /**
    * Decides whether the node is dead, and which pods to mark. Call `follow` with the same facts first, and check that the record still
-   * `stands`. `tries` are the rounds of probes since the reports. The result leaves out the pods that are marked already.
+   * `stands`. `tries` has the answers to the latest probes of the node and its reporters. The result leaves out the pods that are marked
+   * already.
    */
   decide(lostNode: LostNode, facts: MarkingFacts, tries: readonly ProbeTry[], now: number): LostNodeDecision {
     const verdict = this.findVeto(lostNode, facts) ?? evaluateTries(lostNode, tries)
@@ -161,8 +162,8 @@ function isLeaving(node: string, { speakers, nodes }: MarkingFacts): boolean {
 }
 
 /**
- * The node is dead if it was silent in every round, while enough reporters accepted every probe. Their answers prove that the
- * controller's own network works, and that their reports are not left over from dead speakers.
+ * The node is dead if it was silent at every probe, while enough reporters accepted every probe. Their answers prove that the controller's
+ * own network works, and that their reports are not left over from dead speakers.
  */
 function evaluateTries({ node, reporters }: LostNode, tries: readonly ProbeTry[]): LostNodeVerdict {
   if (tries.some((answers) => answers.get(node) !== 'silent')) return 'NodeAnswers'

@@ -89,7 +89,7 @@ export interface OffsetRange {
   readonly last: number
 }
 
-/** `splitCidr` gives a range of this size blocks of its own. */
+/** A range with more addresses than this is "wide", and `splitCidr` gives it blocks of its own. */
 const WIDE = BigInt(REACH / 2)
 const NONE: readonly OffsetRange[] = []
 

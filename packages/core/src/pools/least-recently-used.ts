@@ -50,7 +50,7 @@ export class LeastRecentlyUsed {
   /** Appends a released address to the order, unless it is reserved or used by the cluster. It must not be in the order already. */
   giveBack(block: Block, offset: number): void {
     if (isInRuns(block.reserved, offset) || isInRuns(block.usedByCluster, offset)) return
-    // Usually a repetition, but not when a new Pool copies the order of its predecessor.
+    // `take` has usually marked the address already, but not when a new Pool copies the order of its predecessor.
     this.#neverAssigned.take(block, offset)
     const link: Link = { block, offset, before: this.#last, after: undefined }
     if (this.#last === undefined) this.#first = link

@@ -22,7 +22,7 @@ import {
 import { LeastRecentlyUsed } from './least-recently-used.ts'
 
 export class Pool {
-  /** The pool's settings. An edit that keeps the addresses replaces this view, and keeps the Pool. */
+  /** The pool's settings. An edit that keeps the Pool (pools.ts) replaces this view. */
   view: PoolView
   readonly #byFamily: Readonly<Record<Family, FamilyState>>
 
@@ -75,7 +75,9 @@ export class Pool {
     return order === undefined ? this.lowestFree(family) : ipAt(order.next())
   }
 
-  /** Returns the lowest unassigned address among those that the cluster itself uses. They are assigned only if no other address is free. */
+  /**
+   * Returns the lowest unassigned address among those that the cluster itself uses. A search takes them only if no other address is free.
+   */
   lowestUsedByCluster(family: Family): Ip | undefined {
     return ipAt(this.#byFamily[family].ofCluster?.lowest())
   }

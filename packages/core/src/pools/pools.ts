@@ -35,9 +35,9 @@ export class Pools {
   readonly #ipv6: BlockSearch<bigint>
 
   /**
-   * A Pool of `before` is reused, with its addresses in use, if neither its addresses nor the reservations have changed. Its `view` is then
-   * replaced, which `before` sees too. Any other Pool starts empty, so the caller must take its addresses again. It inherits only the
-   * least-recently-used order of its predecessor.
+   * A Pool of `before` is reused, with its addresses in use, if its addresses, their order, the cluster's use of them and the reservations
+   * are unchanged. Its `view` is then replaced, which `before` sees too. Any other Pool starts empty, so the caller must take its addresses
+   * again. It inherits only the least-recently-used order of its predecessor.
    */
   constructor(views: readonly PoolView[], reserved: Reserved = noReservations(), before?: Pools) {
     const sorted = views.toSorted((a, b) => (a.name < b.name ? -1 : 1))

@@ -35,7 +35,8 @@ export function whyNetBoxStale(report: NetBoxReport | undefined, now: number): N
  * Returns why NetBox keeps a span from being assigned, such as "recorded for printer". There are two cases:
  *
  * - The span is "closed": the exclusion lists it, so no Service gets it. The report has the reason for each entry.
- * - The span is "kept": it is not excluded, but a person has entered data in its NetBox record, so it is not assigned automatically.
+ * - The span is "kept": it is not excluded, but its NetBox record has data of a person or of a former cluster, so it is not assigned
+ *   automatically.
  *
  * It returns undefined if neither applies, or if the reservation is not NetBox's exclusion.
  */

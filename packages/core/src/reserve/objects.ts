@@ -42,8 +42,8 @@ export interface NetBoxReport {
   /** For each entry of the exclusion's spec.addresses, why NetBox keeps it from being assigned. */
   readonly closed: Readonly<Record<string, string>>
   /**
-   * The addresses and ranges that are not excluded, but whose NetBox records have data that a person has entered. They are not assigned
-   * automatically. Release 0.5 ignores this field.
+   * The addresses and ranges that are not excluded, but whose NetBox records have data that a person has entered, or come from a former
+   * cluster whose Service is here now. They are not assigned automatically. Release 0.5 ignores this field.
    */
   readonly kept?: Readonly<Record<string, KeptEntry>> | undefined
   /** The excluded addresses that NetBox records for another machine. Records from an earlier installation of this cluster do not count. */

@@ -34,8 +34,8 @@ export interface Reservation {
   /** The entries of spec.addresses, or the addresses chosen for `fromPool`. They may overlap. */
   readonly entries: readonly ReservedEntry[]
   /**
-   * The addresses whose NetBox records have a person's data, sorted. They are not assigned automatically. Only NetBox's exclusion has
-   * any.
+   * The addresses whose NetBox records have data of a person or of a former cluster, sorted. They are not assigned automatically. Only
+   * NetBox's exclusion has any.
    */
   readonly kept: readonly (Span & KeptEntry)[]
   /** The excluded addresses that NetBox records for another machine, sorted. Only NetBox's exclusion has these, and the next. */
@@ -269,14 +269,14 @@ export class Reserved {
   }
 
   /**
-   * Whether the address's record in NetBox has a person's data. Such an address is not assigned automatically, but it is not reserved
-   * either: it can be requested and shared, and it gets a cooldown.
+   * Whether the address's record in NetBox has data of a person or of a former cluster. Such an address is not assigned automatically, but
+   * it is not reserved either: it can be requested and shared, and it gets a cooldown.
    */
   isKept(ip: Ip): boolean {
     return this.#kept.length > 0 && spansWithin(this.#kept, spanOf(ip)).length > 0
   }
 
-  /** Returns the addresses with a person's data in NetBox that the Service has or had. */
+  /** Returns the addresses that NetBox keeps (`isKept`) and that the Service has or had. */
   keptFor(key: ServiceKey): readonly Ip[] {
     return this.#keptFor.get(key) ?? []
   }

@@ -4,8 +4,8 @@
  * its node is not ready. If no other node announces then, the condition is Unknown, because a speaker keeps running when only its kubelet
  * has stopped. Reports of a speaker whose container does not run never count.
  *
- * The condition is also True if BGP sends the routes to a peer. The message then names no nodes, so the reboot of a node rewrites no
- * Service.
+ * The condition is also True if BGP sends the routes to a peer. That part of the message names no nodes, so the reboot of a node does not
+ * change it.
  *
  * A Service without an address has no such condition. It could only repeat the empty status, and would cost two more writes for each
  * waiting Service. A client that waits for True also waits while the condition is missing.

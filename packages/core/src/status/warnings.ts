@@ -51,8 +51,8 @@ export function reservationWarnings(incoming: ReservationView, context: StoredOb
 }
 
 /**
- * Warns of the Services that use addresses of a new exclusion, which is a reservation with the mode Exclude. An exclusion takes no address
- * away, so it resolves no conflict until they have moved.
+ * Warns of the Services that use addresses of an incoming exclusion, which is a reservation with the mode Exclude. An exclusion takes no
+ * address away, so it resolves no conflict until they have moved.
  */
 export function exclusionWarnings(
   incoming: ReservationView,

@@ -1,4 +1,4 @@
-/** The annotations of BGP objects. They ask for behaviour that MetalLB's CRDs have no field for. */
+/** The annotations of BGP objects. Most ask for behaviour that MetalLB's CRDs have no field for. */
 import type { Family } from '@clarion/inet'
 import { type ConfigFault, faultAt, type Place, quote } from '../fault.ts'
 import type { ConfigObject } from '../objects.ts'

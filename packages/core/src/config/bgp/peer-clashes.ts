@@ -1,6 +1,7 @@
 /**
- * Finds pairs of BGPPeers that clash on a node which both select. MetalLB checks pairs only in its FRR modes. Two sessions with one
- * router make no sense in any mode, so they are an error here. What only MetalLB's FRR configuration cannot express is a warning.
+ * Finds pairs of BGPPeers that clash on a node which both select. MetalLB checks pairs only in its FRR modes. Two sessions with one address
+ * and port of a router make no sense in any mode, so they are an error here. What only MetalLB's FRR configuration cannot express is a
+ * warning.
  */
 import type { Family } from '@clarion/inet'
 import { byText, type ConfigFault, type ConfigFaultWord, faultAt, quote } from '../fault.ts'
