@@ -53,7 +53,14 @@ function openSpeaker(node: string, clock: VirtualClock, members: readonly string
     loses: (other: string) => report({ type: 'verdict', verdict: 'lost', node: other, link: 'eth0', silentMs: 350 }),
     sees(address: Ip, owner: string | undefined, more: Partial<OwnerChange> = {}): void {
       const linkOwners = new Map(owner === undefined ? [] : [['eth0', owner]])
-      const change = { address, service: 'shop/web', owner, before: observed.owner(address)?.owner, member: undefined, linkOwners }
+      const change = {
+        address,
+        service: 'shop/web',
+        owner,
+        before: observed.owner(address)?.owner,
+        member: undefined,
+        linkOwners,
+      }
       report({ type: 'owners', changes: [{ ...change, because: owner === node ? 'Vacant' : 'AnotherHolds', ...more }] })
     },
   }
