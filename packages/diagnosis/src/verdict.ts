@@ -62,8 +62,8 @@ const placeOf = ({ kind, why }: Found): KnownFault['place'] =>
   kind === 'lost-pods' ? 'Node' : why === 'NoEndpoints' ? 'Pod' : 'Way'
 
 /** Where one Service is the topic, a finding about that Service need not name it. */
-export const describeFault = (one: Found): string =>
-  one.is === 'service' && !one.why ? one.message : (joinAlike([one])[0]?.message ?? '')
+export const describeFault = (finding: Found): string =>
+  finding.is === 'service' && !finding.why ? finding.message : (joinAlike([finding])[0]?.message ?? '')
 
 /** The result of `doctor`. `-o json` prints it. */
 export interface Examination {
@@ -85,13 +85,13 @@ export function evaluateInstallation(
   beyondLimit = 0,
 ): Examination {
   const findings = writeLines(found)
-  const down = found.flatMap((one) => (isProblem(one) && CHECKS[one.kind].isDown ? (one.name ?? []) : []))
+  const down = found.flatMap((finding) => (isProblem(finding) && CHECKS[finding.kind].isDown ? (finding.name ?? []) : []))
   const tried = new Set(connections.flatMap(({ service, result }) => (result === 'Untried' ? [] : service)))
   const untested = {
     checks: [...new Set(findings.flatMap(({ level, check }) => (level === 'skipped' ? check : [])))],
     services: announced?.filter((key) => !tried.has(key)) ?? [],
   }
-  const problems = found.filter((one) => isProblem(one) && one.causes.length === 0).length
+  const problems = found.filter((finding) => isProblem(finding) && finding.causes.length === 0).length
   const ofDown = down.length === 0 ? '' : `${countOf(down.length, 'Service is', 'Services are')} down: ${nameSome(down)}. `
   const verdict =
     problems > 0

@@ -109,7 +109,7 @@ export const BGP_KINDS = ['BGPAdvertisement', 'BGPPeer', 'BFDProfile', 'Communit
 export type BgpKind = (typeof BGP_KINDS)[number]
 
 export function isBgpKind(kind: string): kind is BgpKind {
-  return BGP_KINDS.some((one) => one === kind)
+  return BGP_KINDS.some((bgpKind) => bgpKind === kind)
 }
 
 /** Kinds that a program watches. The others are only written. */

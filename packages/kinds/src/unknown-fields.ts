@@ -31,14 +31,14 @@ export function unknownIn(object: Plain): readonly string[] {
     ...(GROUPS.includes(group) ? strayFields(at(object, 'metadata'), METADATA_FIELDS, 'metadata.') : []),
   ]
   if (!GROUPS.includes(group)) return [...wrongVersion(apiVersion, kind), ...texts].map((text) => `${name}: ${text}`)
-  const known = Object.entries(KINDS).filter(([, { apiVersion: its }]) => its.startsWith(`${group}/`))
-  const found = known.find(([one]) => one === kind)
+  const known = Object.entries(KINDS).filter(([, { apiVersion: kindVersion }]) => kindVersion.startsWith(`${group}/`))
+  const found = known.find(([knownKind]) => knownKind === kind)
   if (kind === OPERATORS) return []
   if (found === undefined) {
     return [
       `${name}: ${group} has no kind ${kind}${didYouMean(
         kind,
-        known.map(([one]) => one),
+        known.map(([knownKind]) => knownKind),
       )}`,
     ]
   }
@@ -57,7 +57,7 @@ function secretElsewhere(peer: Plain): readonly string[] {
 
 /** One of our kinds with a group like ours; with any other group it is another project's. */
 function wrongVersion(apiVersion: string, kind: string): readonly string[] {
-  const known = Object.entries(KINDS).find(([one]) => one === kind)?.[1].apiVersion ?? ''
+  const known = Object.entries(KINDS).find(([knownKind]) => knownKind === kind)?.[1].apiVersion ?? ''
   const isOurs = GROUPS.some((group) => known.startsWith(`${group}/`))
   return isOurs && /^[^/]*$|^(metallb|clarion)[^/]*\//.test(apiVersion) ? [`apiVersion is ${apiVersion}: write ${known}`] : []
 }

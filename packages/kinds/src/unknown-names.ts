@@ -54,11 +54,15 @@ export const isMistyped = (name: string, meant: string): boolean => distance(pla
 
 /** Undefined if none is similar. */
 function likelyName(name: string, known: readonly string[]): string | undefined {
-  const [nearest] = known.map((one) => ({ one, far: distance(plain(name), plain(one)) })).sort((a, b) => a.far - b.far)
+  const [nearest] = known
+    .map((candidate) => ({ one: candidate, far: distance(plain(name), plain(candidate)) }))
+    .sort((a, b) => a.far - b.far)
   if (nearest !== undefined && nearest.far <= 2) return nearest.one
   return (
-    known.find((one) => plain(one).startsWith(plain(name)) || plain(name).startsWith(plain(one))) ??
-    known.find((one) => groupOf(one) === groupOf(name) && wordsOf(one).some((word) => wordsOf(name).includes(word)))
+    known.find((candidate) => plain(candidate).startsWith(plain(name)) || plain(name).startsWith(plain(candidate))) ??
+    known.find(
+      (candidate) => groupOf(candidate) === groupOf(name) && wordsOf(candidate).some((word) => wordsOf(name).includes(word)),
+    )
   )
 }
 

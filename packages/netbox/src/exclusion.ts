@@ -73,11 +73,11 @@ export function fitKept(
   const fitted: Record<string, KeptEntry> = {}
   const others: Closure[] = []
   let bytes = 0
-  for (const one of kept) {
-    const entry = { why: one.why, for: one.for }
-    bytes += Buffer.byteLength(JSON.stringify([spanText(one), entry]))
-    if (bytes > MAX_KEPT_BYTES) others.push(one)
-    else fitted[spanText(one)] = entry
+  for (const closure of kept) {
+    const entry = { why: closure.why, for: closure.for }
+    bytes += Buffer.byteLength(JSON.stringify([spanText(closure), entry]))
+    if (bytes > MAX_KEPT_BYTES) others.push(closure)
+    else fitted[spanText(closure)] = entry
   }
   const joined = others.length === 0 ? {} : fitExclusion(pool, addresses, others, spares).closed
   for (const range of Object.keys(joined)) fitted[range] = { why: 'among many edited records', for: [] }

@@ -39,7 +39,7 @@ function joinByVrf(grants: readonly Block[]): ReadonlyMap<number | null, readonl
 /** A record in another VRF is about another network. */
 export function recordsInGrants({ grants }: NetBoxFacts, records: readonly IpRecord[]): readonly IpRecord[] {
   const byVrf = joinByVrf(grants)
-  return records.filter((one) => spansWithin(byVrf.get(one.vrf) ?? [], one).length > 0)
+  return records.filter((record) => spansWithin(byVrf.get(record.vrf) ?? [], record).length > 0)
 }
 
 /** Returns sorted areas that contain every address once. */
@@ -54,18 +54,18 @@ export function mapAreas(netbox: NetBoxFacts, foreign: readonly IpRecord[]): rea
   )
   const recorded = recordsInGrants(netbox, foreign)
   const blocks = [...others, ...grants.filter(({ kind }) => kind === 'prefix')]
-  const cutsOf = (grant: Block) => blocks.filter((one) => isCutOutOf(grant, one))
+  const cutsOf = (grant: Block) => blocks.filter((block) => isCutOutOf(grant, block))
   const openingsOf = (kind: Block['kind']) =>
     grants.flatMap((grant) => (grant.kind === kind ? subtractSpans([{ ...usablePartOf(grant), grant }], cutsOf(grant)) : []))
-  const cuts = others.filter((one) => grants.some((grant) => isCutOutOf(grant, one)))
+  const cuts = others.filter((block) => grants.some((grant) => isCutOutOf(grant, block)))
   return overlaySpans<Area>(
-    recorded.map((one) => closure(one, `recorded for ${one.name}`)),
-    inTwoVrfs.map((one) => closure(one, 'tagged in two VRFs')),
+    recorded.map((record) => closure(record, `recorded for ${record.name}`)),
+    inTwoVrfs.map((span) => closure(span, 'tagged in two VRFs')),
     openingsOf('IP range'),
     openingsOf('prefix'),
-    cuts.map((one) => closure(one, `in the ${one.kind} ${one.name}`)),
-    grants.map((one) => closure(one, 'not usable in its prefix')),
-    EVERYTHING.map((one) => closure(one, `in no active prefix or IP range with the tag ${tag}`)),
+    cuts.map((cut) => closure(cut, `in the ${cut.kind} ${cut.name}`)),
+    grants.map((grant) => closure(grant, 'not usable in its prefix')),
+    EVERYTHING.map((span) => closure(span, `in no active prefix or IP range with the tag ${tag}`)),
   )
 }
 

@@ -104,7 +104,7 @@ export async function runPass(cluster: PassCluster, ask: AskNetBox, options: Pas
       `The pools have faults, so nothing is changed: ${read.faults[0]?.message}. Correct the pool, and sync again.`,
     )
   const isOurs = ({ netbox }: ReservationView) => netbox?.pool.startsWith(`${cluster.namespace}/`) === true
-  const reservations = new Map([...facts.reservations].filter(([, one]) => !isOurs(one)))
+  const reservations = new Map([...facts.reservations].filter(([, reservation]) => !isOurs(reservation)))
   const plan = planAddresses(rebuildAddressIndex({ ...indexedFacts(facts), reservations, config: read.config, lbClass }))
   const result: PassResult = {
     clusterId: cluster.id,
@@ -173,16 +173,16 @@ async function followTag(tag: string, facts: Omit<PassFacts, 'netbox' | 'now'>, 
   // New spares open only after a second look, because another cluster may have recorded the same addresses.
   const mustReadAgain = !options.dryRun && changes.some((change) => change.do === 'create' && facts.pools.some(hasSpares))
   const pools = mustReadAgain ? (await readAndPlan()).pools : first
-  for (const one of pools) {
-    const { pool, growth, lost } = one
-    if (mustReadAgain) await exclude(one, pass)
+  for (const poolPlan of pools) {
+    const { pool, growth, lost } = poolPlan
+    if (mustReadAgain) await exclude(poolPlan, pass)
     if (growth.length > 0 && !options.dryRun) await cluster.growPool(pool.view, growth)
     for (const span of growth) result.changes.push(rowOfPool('grow', span, `pool ${pool.view.name}`))
     if (lost > 0n)
       result.notes.push(`The exclusion of the pool ${pool.view.name} is full, so it also excludes ${lost} available addresses.`)
-    const elsewhere = joinSpans(pools.flatMap((other) => (other === one ? [] : other.pool.ranges)))
+    const elsewhere = joinSpans(pools.flatMap((other) => (other === poolPlan ? [] : other.pool.ranges)))
     const refusedHere = refused.filter(({ address }) => spansWithin(elsewhere, spanOf(address)).length === 0)
-    if (!options.dryRun) await recordSuccess(pool.view.name, [...one.conflicts, ...refusedHere], otherClusters, pass)
+    if (!options.dryRun) await recordSuccess(pool.view.name, [...poolPlan.conflicts, ...refusedHere], otherClusters, pass)
   }
   result.conflicts.push(...pools.flatMap(({ conflicts }) => conflicts), ...refused)
   for (const [id, held] of otherClusters) {

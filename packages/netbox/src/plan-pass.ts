@@ -121,8 +121,8 @@ export function planPass(facts: PassFacts): PassPlan {
 }
 
 function openLedger({ netbox, plan, clusterIds, keptBefore }: PassFacts): Ledger {
-  const held = new Map([...plan.outside, ...plan.pools.flatMap(stretchesOf)].map((one) => [one.holding?.ip, one]))
-  const byOwner = Object.groupBy(netbox.records, (one) => ownershipOf(one, netbox.tag, clusterIds, held.get(one.ip)))
+  const held = new Map([...plan.outside, ...plan.pools.flatMap(stretchesOf)].map((stretch) => [stretch.holding?.ip, stretch]))
+  const byOwner = Object.groupBy(netbox.records, (record) => ownershipOf(record, netbox.tag, clusterIds, held.get(record.ip)))
   const { ours = [], given = [], former = [], foreign = [] } = byOwner
   const areas = mapAreas(netbox, foreign)
   const grantOf = (ip: Ip) => spansWithin(areas, spanOf(ip)).find((area) => 'grant' in area)?.grant
@@ -134,14 +134,14 @@ function openLedger({ netbox, plan, clusterIds, keptBefore }: PassFacts): Ledger
   return {
     areas,
     grantOf,
-    ours: new Map(oldestLast.map((one) => [one.ip, one])),
+    ours: new Map(oldestLast.map((record) => [record.ip, record])),
     allOurs: ours,
     given: new Set([...given, ...former].filter(isInItsVrf).map(({ ip }) => ip)),
-    kept: new Map(kept.map((one) => [one.ip, keepAddress(one, held.get(one.ip), keptBefore.get(one.ip))])),
+    kept: new Map(kept.map((record) => [record.ip, keepAddress(record, held.get(record.ip), keptBefore.get(record.ip))])),
     former,
     blocked: mapAreas(netbox, []).filter((area) => 'why' in area),
     ofMachines: joinSpans(recordsInGrants(netbox, foreign.filter(isOfMachine))),
-    tagged: netbox.records.filter((one) => !isOfMachine(one)),
+    tagged: netbox.records.filter((record) => !isOfMachine(record)),
   }
 }
 
@@ -155,7 +155,7 @@ function keepAddress(record: IpRecord, held: Stretch | undefined, before: KeptEn
 
 function findOtherClusters({ former, tagged }: Ledger, { clusterIds }: PassFacts): PassPlan['otherClusters'] {
   const idOf = (record: IpRecord) => readWriting(record).clusterId
-  const ids = new Set(tagged.flatMap((one) => idOf(one) ?? []).filter((id) => !clusterIds.includes(id)))
+  const ids = new Set(tagged.flatMap((record) => idOf(record) ?? []).filter((id) => !clusterIds.includes(id)))
   const held = Map.groupBy(former, idOf)
   return new Map([...ids].slice(0, MAX_OTHER_CLUSTERS).map((id) => [id, held.get(id)?.map(({ ip }) => ip) ?? []]))
 }
@@ -187,7 +187,7 @@ function useOf({ state, services, reservation, holding }: Stretch): Use | undefi
 /** The free addresses of a pool that can become spares. */
 function findRecordable(pool: PoolPlan, areas: readonly Area[]): readonly Span[] {
   const free = stretchesOf(pool).filter(({ state }) => state === 'free')
-  return free.flatMap((one) => spansWithin(areas, one)).filter((area) => 'grant' in area && !area.grant.isPopulated)
+  return free.flatMap((stretch) => spansWithin(areas, stretch)).filter((area) => 'grant' in area && !area.grant.isPopulated)
 }
 
 /** For each family: the present spares, then released records, then the lowest addresses without a record. */
@@ -198,7 +198,7 @@ function chooseSpares(pool: PoolPlan, { areas, ours, kept }: Ledger, { clusterId
   const isSpare = ({ description }: IpRecord) => description === describeUse(clusterIds[0], SPARE)
   return [...Map.groupBy(open, ({ family }) => family).values()].flatMap((some) => {
     const spans = joinSpans(some)
-    const recorded = [...ours.values()].filter((one) => !kept.has(one.ip) && spansWithin(spans, one).length > 0)
+    const recorded = [...ours.values()].filter((record) => !kept.has(record.ip) && spansWithin(spans, record).length > 0)
     const reused = recorded.sort((a, b) => Number(isSpare(b)) - Number(isSpare(a)) || a.id - b.id).slice(0, count)
     const unrecorded = spans
       .values()
@@ -232,7 +232,7 @@ function planPool(
     }),
   )
   const { name } = pool.view
-  const keptHere = overlaySpans([...kept.values()].filter((one) => spansWithin(addresses, one).length > 0))
+  const keptHere = overlaySpans([...kept.values()].filter((entry) => spansWithin(addresses, entry).length > 0))
   const exclusion = fitExclusion(name, addresses, overlaySpans(closed, notSpare), spares)
   const listWithin = (sorted: readonly Span[]) => {
     const here = addresses.flatMap((span) => spansWithin(sorted, span))

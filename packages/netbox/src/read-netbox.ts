@@ -81,17 +81,17 @@ function viewBlock(object: z.output<typeof common>, span: Span): Omit<Block, 'ki
   return { ...span, ...viewObject(object, object.description || spanText(span)) }
 }
 
-const prefix = common.extend({ prefix: withMask, is_pool: z.boolean() }).transform((one): Block => {
-  const { cidr } = one.prefix
-  return { ...viewBlock(one, spanOfCidr(cidr)), kind: 'prefix', length: cidr.length, isPool: one.is_pool, isPopulated: false }
+const prefix = common.extend({ prefix: withMask, is_pool: z.boolean() }).transform((raw): Block => {
+  const { cidr } = raw.prefix
+  return { ...viewBlock(raw, spanOfCidr(cidr)), kind: 'prefix', length: cidr.length, isPool: raw.is_pool, isPopulated: false }
 })
 
 const range = common
   .extend({ start_address: withMask, end_address: withMask, mark_populated: z.boolean().default(false) })
-  .transform((one): Block => {
-    const { ip, cidr } = one.start_address
-    const block = viewBlock(one, { ...spanOf(ip), last: ipToInt(one.end_address.ip) })
-    return { ...block, kind: 'IP range', length: cidr.length, isPool: true, isPopulated: one.mark_populated }
+  .transform((raw): Block => {
+    const { ip, cidr } = raw.start_address
+    const block = viewBlock(raw, { ...spanOf(ip), last: ipToInt(raw.end_address.ip) })
+    return { ...block, kind: 'IP range', length: cidr.length, isPool: true, isPopulated: raw.mark_populated }
   })
 
 /** NetBox's form stores an empty text or list for a field that nobody has touched. */
@@ -99,7 +99,7 @@ const isFilled = (value: unknown): boolean => (Array.isArray(value) ? value.leng
 
 /** A record shows a choice with its label and an object with its name, but a default has only the value or the id. */
 const valueText = (value: unknown): string =>
-  JSON.stringify([value].flat().map((one) => (isPlainObject(one) ? (one.value ?? one.id ?? one) : one)))
+  JSON.stringify([value].flat().map((item) => (isPlainObject(item) ? (item.value ?? item.id ?? item) : item)))
 
 const record = common
   .extend({
@@ -115,19 +115,19 @@ const record = common
     last_updated: z.iso.datetime({ offset: true }).nullable(),
   })
   .transform(
-    (one): IpRecord => ({
-      ...spanOf(one.address.ip),
-      ...viewObject(one, one.description || one.dns_name || `record ${one.id}`),
-      ip: one.address.ip,
-      description: one.description,
-      isAttached: one.assigned_object_id !== null,
-      isExtended: [one.comments, one.dns_name, one.role, one.owner, one.nat_inside, one.nat_outside, one.tags.slice(1)].some(
+    (raw): IpRecord => ({
+      ...spanOf(raw.address.ip),
+      ...viewObject(raw, raw.description || raw.dns_name || `record ${raw.id}`),
+      ip: raw.address.ip,
+      description: raw.description,
+      isAttached: raw.assigned_object_id !== null,
+      isExtended: [raw.comments, raw.dns_name, raw.role, raw.owner, raw.nat_inside, raw.nat_outside, raw.tags.slice(1)].some(
         isFilled,
       ),
-      customFields: Object.entries(one.custom_fields).flatMap(([name, value]) =>
+      customFields: Object.entries(raw.custom_fields).flatMap(([name, value]) =>
         isFilled(value) ? [[name, valueText(value)] as const] : [],
       ),
-      lastUpdated: one.last_updated,
+      lastUpdated: raw.last_updated,
     }),
   )
 
@@ -141,7 +141,7 @@ export const contains = (outer: Span, inner: Span): boolean =>
 export async function readNetBox(ask: AskNetBox, tag: string): Promise<NetBoxFacts> {
   const blocks = new Map<string, Block>()
   const records = new Map<number, IpRecord>()
-  const keep = (one: Block | IpRecord) => ('ip' in one ? records.set(one.id, one) : blocks.set(keyOf(one), one))
+  const keep = (item: Block | IpRecord) => ('ip' in item ? records.set(item.id, item) : blocks.set(keyOf(item), item))
   let objects = 0
 
   const readPage = async (list: keyof typeof LISTS, query: string) => {
@@ -152,7 +152,7 @@ export async function readNetBox(ask: AskNetBox, tag: string): Promise<NetBoxFac
   const readList = async (list: keyof typeof LISTS, filter: string) => {
     for (let lastId = 0, hasMore = true; hasMore; ) {
       const { next, results } = await readPage(list, `${filter}&ordering=id&id__gt=${lastId}&limit=${PAGE_SIZE}`)
-      const read = results.map((one) => parse<Block | IpRecord>(LISTS[list], one, list))
+      const read = results.map((result) => parse<Block | IpRecord>(LISTS[list], result, list))
       const id = read.at(-1)?.id ?? lastId
       hasMore = next !== null
       objects += read.length
@@ -170,7 +170,7 @@ export async function readNetBox(ask: AskNetBox, tag: string): Promise<NetBoxFac
     throw new CommandRefused(`No prefix and no IP range in NetBox has the tag ${tag}, or a permission hides them.`)
   if (tagged.length > MAX_TAGGED) throw new CommandRefused(`More than ${MAX_TAGGED} prefixes and IP ranges have the tag ${tag}.`)
   const grants = tagged.filter(({ status }) => status === 'active')
-  for (const [vrf, own] of Map.groupBy(grants, (one) => `vrf_id=${one.vrf}`)) {
+  for (const [vrf, own] of Map.groupBy(grants, (grant) => `vrf_id=${grant.vrf}`)) {
     await readList('ip-ranges', vrf) // The filter `parent` would miss a range that lies partly inside.
     for (const network of networksAround(own)) {
       await readList('prefixes', `within=${network}&${vrf}`)
@@ -183,26 +183,26 @@ export async function readNetBox(ask: AskNetBox, tag: string): Promise<NetBoxFac
     await readList('ip-addresses', `tag=${tag}`)
   const all = [...blocks.values()]
   for (const grant of grants) blocks.delete(keyOf(grant))
-  const sorted = Array.from(records.values(), (one) => validateTenant(one, all, tag)).sort((a, b) => a.id - b.id)
+  const sorted = Array.from(records.values(), (record) => validateTenant(record, all, tag)).sort((a, b) => a.id - b.id)
   return { tag, grants, others: [...blocks.values()], records: await validateCustomFields(sorted, ask, tag) }
 }
 
 /** A pass gives a record the tenant of its prefix or range. So only another tenant is a person's. */
-function validateTenant(one: IpRecord, blocks: readonly Block[], tag: string): IpRecord {
-  if (one.tenant === null || !one.tags.includes(tag)) return one
-  const isInherited = blocks.some((block) => block.tenant === one.tenant && contains(block, one))
-  return isInherited ? one : { ...one, isExtended: true }
+function validateTenant(record: IpRecord, blocks: readonly Block[], tag: string): IpRecord {
+  if (record.tenant === null || !record.tags.includes(tag)) return record
+  const isInherited = blocks.some((block) => block.tenant === record.tenant && contains(block, record))
+  return isInherited ? record : { ...record, isExtended: true }
 }
 
 /** NetBox itself fills in the default of a custom field. So a field counts only if the token can see that its default is another. */
 async function validateCustomFields(records: readonly IpRecord[], ask: AskNetBox, tag: string): Promise<readonly IpRecord[]> {
-  if (!records.some((one) => one.tags.includes(tag) && one.customFields.length > 0)) return records
+  if (!records.some((record) => record.tags.includes(tag) && record.customFields.length > 0)) return records
   const path = `../extras/custom-fields/?limit=${PAGE_SIZE}&fields=name,default`
   const answer = await ask({ method: 'GET', path, mayBeDenied: true })
   const fields = 'body' in answer ? parse(customFields, answer.body, 'custom-fields').results : []
   const defaults = new Map(fields.map((field) => [field.name, valueText(field.default)]))
   const isSet = ([name, value]: readonly [string, string]) => defaults.has(name) && defaults.get(name) !== value
-  return records.map((one) => (one.customFields.some(isSet) ? { ...one, isExtended: true } : one))
+  return records.map((record) => (record.customFields.some(isSet) ? { ...record, isExtended: true } : record))
 }
 
 const keyOf = ({ kind, id }: Block): string => `${kind} ${id}`
@@ -223,7 +223,7 @@ function networksAround(spans: readonly Span[]): ReadonlySet<string> {
     return cidrOf(family, first, BITS[family] - hostBits)
   })
   const outermost = networks.filter(
-    (one) => !networks.some((other) => other.length < one.length && contains(spanOfCidr(other), spanOfCidr(one))),
+    (network) => !networks.some((other) => other.length < network.length && contains(spanOfCidr(other), spanOfCidr(network))),
   )
   return new Set(outermost.map(cidrText))
 }

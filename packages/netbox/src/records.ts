@@ -40,7 +40,7 @@ export function readWriting({ status, description }: IpRecord): Writing {
   const whole = description.length < LONGEST_DESCRIPTION - 1 ? text : text.replace(/,( [a-z0-9/-]*)?$/, '')
   // Ping scanners give this status to every address that is silent, as a spare always is.
   const texts = status === RELEASED.status ? [...TEXTS.values()] : [TEXTS.get(status)]
-  const isEdited = !texts.some((one) => one?.test(whole))
+  const isEdited = !texts.some((pattern) => pattern?.test(whole))
   return { clusterId, status, text, isEdited, services: whole.match(new RegExp(SERVICE, 'g')) ?? [] }
 }
 

@@ -7,8 +7,8 @@ export const reveal = (text: string): string =>
 /** The digits of an IPv6 pool are of no use. */
 export const formatCount = (count: number): string => (count < 1e12 ? count.toLocaleString('en') : 'over a trillion')
 
-export const countOf = (count: number, one: string, many = `${one}s`): string =>
-  `${formatCount(count)} ${count === 1 ? one : many}`
+export const countOf = (count: number, singular: string, many = `${singular}s`): string =>
+  `${formatCount(count)} ${count === 1 ? singular : many}`
 
 export function formatAge(ms: number): string {
   const seconds = Math.max(1, Math.floor(ms / 1_000))

@@ -27,14 +27,14 @@ export function readRoute(text: string): Route {
   const query = new URLSearchParams(text.replace(/^[^#]*#\/?/, ''))
   const read = (name: string) => (query.get(name) ?? '').slice(0, LONGEST_VALUE)
   const readPage = (name: string) => (/^[1-9]\d{0,8}$/.test(read(name)) ? Number(read(name)) : 1)
-  const kind = SUBJECT_KINDS.find((one) => query.has(one))
+  const kind = SUBJECT_KINDS.find((subjectKind) => query.has(subjectKind))
   return {
     text: read('text'),
     namespace: read('namespace'),
     inPool: read('inPool'),
-    state: SERVICE_STATES.find((one) => one === read('state')) ?? '',
+    state: SERVICE_STATES.find((state) => state === read('state')) ?? '',
     port: read('port'),
-    sort: SERVICE_COLUMNS.find((one) => one === read('sort')) ?? USUAL_SORT,
+    sort: SERVICE_COLUMNS.find((column) => column === read('sort')) ?? USUAL_SORT,
     isDescending: query.has('descending'),
     page: readPage('page'),
     subject: kind && { kind, name: read(kind) },

@@ -21,7 +21,7 @@ export async function findForeignSessions(
     for (const { local, localPort, remote } of await readConnections(family, target)) {
       const isOwn = [...portsBefore, ...ownPorts()].includes(localPort)
       if (isOwn || (target.source !== undefined && local !== target.source)) continue
-      const bound = (await listSockets(family, localPort)).filter((one) => one.local === local && one.remote === remote)
+      const bound = (await listSockets(family, localPort)).filter((socket) => socket.local === local && socket.remote === remote)
       sessions.push(...(bound.length > 0 ? bound : [{ deviceIndex: undefined }]))
     }
   return sessions

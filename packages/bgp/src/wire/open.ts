@@ -93,7 +93,7 @@ function decodeCapabilities(b: Uint8Array): readonly Tlv[] | Faulty {
   if (parameters === undefined) return faulty('OPEN message error')
   if (parameters.some(({ type }) => type !== CAPABILITIES)) return faulty('unsupported optional parameter')
   const capabilities = parameters.flatMap(({ value }) => splitTlvs(value, 1))
-  return capabilities.every((one) => one !== undefined) ? capabilities : faulty('OPEN message error')
+  return capabilities.every((capability) => capability !== undefined) ? capabilities : faulty('OPEN message error')
 }
 
 function splitTlvs(b: Uint8Array, lengthBytes: 1 | 2): Tlv[] | undefined {

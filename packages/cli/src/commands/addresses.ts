@@ -75,7 +75,7 @@ function listOffered(
   const ofTeam = index.constraints.reserved
     .boundTo(serviceNamespace ?? '')
     .filter(({ expires = Infinity }) => expires > Date.now())
-  const inRange = all.filter(({ stretch }) => ofTeam.some((one) => one === stretch.reservation))
+  const inRange = all.filter(({ stretch }) => ofTeam.some((reservation) => reservation === stretch.reservation))
   if (inRange.length > 0) return inRange.filter(({ stretch }) => stretch.state === 'reserved')
   const { pinned = [], open = [] } = index.pools ?? {}
   const order = pools.length > 0 ? pools : [...(serviceNamespace === undefined ? [] : pinned), ...open].map(({ name }) => name)

@@ -75,9 +75,9 @@ export async function watchOwners(options: CommonOptions, write: (text: string) 
 function listClusterNotes({ away, unread, facts, installation }: LiveConnection): readonly string[] {
   if (away !== undefined) return [away]
   const isNeeded = (kind: string) => ['Service', 'Pod', 'ServiceL2Status'].includes(kind)
-  const kinds = [...unread.values()].filter((one) => isNeeded(one.unread) || one.why === 'Unavailable')
+  const kinds = [...unread.values()].filter((failure) => isNeeded(failure.unread) || failure.why === 'Unavailable')
   return [
-    ...kinds.map((one) => whyUnread(one, installation)),
+    ...kinds.map((failure) => whyUnread(failure, installation)),
     ...facts.faults.map(({ where, message }) => `${where}: ${message}`),
   ]
 }

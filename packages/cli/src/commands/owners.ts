@@ -5,16 +5,16 @@ import type { Paint } from '../output/paint.ts'
 import { table } from '../output/table.ts'
 
 export function renderOwners({ at, owners, notes, isBlind }: OwnerReports, paint: Paint): string {
-  const rows = owners.map((one) => {
-    const { address, service, node, interfaces, since } = one
+  const rows = owners.map((owner) => {
+    const { address, service, node, interfaces, since } = owner
     const long = since === null ? '-' : age(Date.parse(since), Date.parse(at))
     return [
       address,
       service,
-      node ?? (one.from === 'bgp' ? '-' : isBlind ? 'unknown' : paint.bad('nobody')),
+      node ?? (owner.from === 'bgp' ? '-' : isBlind ? 'unknown' : paint.bad('nobody')),
       interfaces.join(',') || '-',
       long,
-      describeCause(one),
+      describeCause(owner),
     ]
   })
   const head = ['ADDRESS', 'SERVICE', 'NODE', 'INTERFACES', 'SINCE', 'WHY']

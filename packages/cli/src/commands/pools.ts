@@ -91,7 +91,7 @@ function reportPool({ view, ranges, counts }: PoolPlan): PoolReport {
         family,
         size: toCount(capCount(size)),
         used: toCount(count.used),
-        releasing: stretches.filter((one) => one.family === family && isReleasing(one)).length,
+        releasing: stretches.filter((stretch) => stretch.family === family && isReleasing(stretch)).length,
         resting: toCount(count['cool-down']),
         reserved: toCount(reserved),
         free: toCount(capCount(size - reserved) - taken),
@@ -128,11 +128,11 @@ const HEAD = ['POOL', 'FAMILY', 'SIZE', 'USED', 'RELEASING', 'RESTING', 'RESERVE
 
 function tabulatePools(reports: readonly PoolReport[], wide: boolean, paint: Paint): string {
   const rows = reports.flatMap(({ pool, families, autoAssign, for: teams, ranges }) =>
-    families.map((one) => {
-      const counts = [one.size, one.used, one.releasing, one.resting, one.reserved, one.free].map(shortCount)
+    families.map((usage) => {
+      const counts = [usage.size, usage.used, usage.releasing, usage.resting, usage.reserved, usage.free].map(shortCount)
       const whose = [autoAssign ? 'yes' : 'no', teams.join(', ') || 'all']
-      const own = ranges.filter((range) => range.includes('.') === (one.family === 'ipv4'))
-      return [pool, one.family, ...counts, drawBar(one, paint), ...whose, ...(wide ? [own.join(',')] : [])]
+      const own = ranges.filter((range) => range.includes('.') === (usage.family === 'ipv4'))
+      return [pool, usage.family, ...counts, drawBar(usage, paint), ...whose, ...(wide ? [own.join(',')] : [])]
     }),
   )
   return table(wide ? [...HEAD, 'ADDRESSES'] : HEAD, rows)

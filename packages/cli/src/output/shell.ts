@@ -48,6 +48,6 @@ export function commandsAt(options: Partial<ClusterOptions>): ClusterCommands {
     clarion,
     helm: (...args) => toCommand(['helm', ...file, ...option('kube-context', context), ...args]),
     aim,
-    aimAll: (value) => JSON.parse(JSON.stringify(value, (_, one: unknown) => (typeof one === 'string' ? aim(one) : one))),
+    aimAll: (value) => JSON.parse(JSON.stringify(value, (_, field: unknown) => (typeof field === 'string' ? aim(field) : field))),
   }
 }

@@ -40,11 +40,11 @@ export function predict(scene: Scene, maxOrders = MAX_ORDERS): Prediction {
     for (const [key, decision] of other.decisions) {
       const ips = addressesOf(decision)
       const known = alternatives.get(key) ?? []
-      const isKnown = [addressesOf(ending.decisions.get(key)), ...known].some((one) => isSameSet(one, ips))
+      const isKnown = [addressesOf(ending.decisions.get(key)), ...known].some((alternative) => isSameSet(alternative, ips))
       if (!isKnown) alternatives.set(key, [...known, ips])
     }
   }
-  const unmatched = findUnmatched(ending.index).filter((one) => !standing.some((old) => isDeepStrictEqual(old, one)))
+  const unmatched = findUnmatched(ending.index).filter((entry) => !standing.some((old) => isDeepStrictEqual(old, entry)))
   return { ...ending, confirmed, alternatives, mayBeHeld, unmatched }
 }
 

@@ -47,9 +47,9 @@ export const defineChecks = <Kind extends string>(rows: Record<Kind, Row<NoInfer
   rows
 
 export const counted =
-  (one: string, many: string): Headline =>
+  (singular: string, many: string): Headline =>
   ({ length }) =>
-    countOf(length, one, many)
+    countOf(length, singular, many)
 
 export const always: Explains = () => true
 export const sameSubject: Explains = ({ name }) => (name === undefined ? [] : [name])

@@ -32,8 +32,9 @@ const isFailure = (finding: Finding, kind: CheckKind): boolean => isProblem(find
 export function runChecks(evidence: Evidence, { onlyLocal = false } = {}): readonly Found[] {
   const found = findWithCauses(evidence, onlyLocal)
   const explaining = new Set(found.flatMap(({ causes }) => causes))
-  const isUnproven = (one: Found): boolean => isProblem(one) && !isFailure(one, one.kind) && !explaining.has(one)
-  return found.map((one) => (isUnproven(one) ? { ...one, level: 'warning' } : one))
+  const isUnproven = (finding: Found): boolean =>
+    isProblem(finding) && !isFailure(finding, finding.kind) && !explaining.has(finding)
+  return found.map((finding) => (isUnproven(finding) ? { ...finding, level: 'warning' } : finding))
 }
 
 function findWithCauses(evidence: Evidence, onlyLocal: boolean): readonly Found[] {
@@ -43,7 +44,7 @@ function findWithCauses(evidence: Evidence, onlyLocal: boolean): readonly Found[
   return kinds.flatMap((kind) => {
     const { check, find, needs, otherwise } = CHECKS[kind]
     const place = (finding: Finding): Found => ({ ...finding, kind, causes: findCauses(finding, kind, problems, evidence) })
-    const obstacle = needs?.find((one) => problems.has(one))
+    const obstacle = needs?.find((needed) => problems.has(needed))
     if (obstacle !== undefined)
       return otherwise ? place(skipped(`solve the problem of the check "${CHECKS[obstacle].check}" first`)) : []
     const found = find(evidence)

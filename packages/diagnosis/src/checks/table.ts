@@ -65,7 +65,7 @@ const NO_SPEAKER = ['NoSpeakerAnnounces', 'NoSessionReported', 'NoSpeaker']
 /** A name in an advertisement may be meant for a later pool or peer, so it counts as misspelt only if a Service lacks one. */
 const byUnknownName: Explains = ({ why = '' }, { allocation }) => {
   const fault = { NoMatchingAdvertisement: 'PoolUnknown', NoPeer: 'PeerUnknown' }[why]
-  return allocation.warnings.flatMap((one) => (one.fault === fault ? one.object : []))
+  return allocation.warnings.flatMap((warning) => (warning.fault === fault ? warning.object : []))
 }
 
 /** The causes of the reasons why a Service has no address or is not announced. A Service without a reason waits for the controller. */

@@ -51,7 +51,7 @@ const LEASE_WITHIN = 30_000 // ms
 
 /** Returns a needed kind that the user may not list. */
 export const findForbidden = ({ unread }: ClusterConnection): Unread | undefined =>
-  NEEDED.map((kind) => unread.get(kind)).find((one) => one?.why === 'Forbidden')
+  NEEDED.map((kind) => unread.get(kind)).find((failure) => failure?.why === 'Forbidden')
 
 /**
  * Returns the namespace that kubectl takes if none is named. In a pod that is the pod's own, except in Clarion's namespace: a person who
@@ -156,13 +156,13 @@ async function connectApiServer(options: ClusterOptions, reading: KindsToRead): 
     ])
     const isTolerated = ({ unread: kind, why }: Unread): boolean =>
       (why === 'Missing' && optional.includes(kind)) || (why === 'Forbidden' && mayBeForbidden)
-    const missing = unread.find((one) => NEEDED.includes(one.unread) && !isTolerated(one))
+    const missing = unread.find((failure) => NEEDED.includes(failure.unread) && !isTolerated(failure))
     if (missing !== undefined) throw new CommandRefused(whyUnread(missing, installation))
     return {
       name: 'the cluster',
       namespace,
       facts,
-      unread: new Map(unread.map((one) => [one.unread, one])),
+      unread: new Map(unread.map((failure) => [failure.unread, failure])),
       unknownNames: [],
       ...reachByForward({ client, namespace, port: healthPort, pods: () => facts.speakers.values() }),
       lease,
@@ -202,7 +202,7 @@ export function whyUnread({ unread: kind, why, message }: Unread, installation?:
 /** Says what a diagnosis lacks. BGP objects have a sentence of their own, and old API servers have no ServiceCIDR. */
 export function listUnread({ unread, installation }: ClusterConnection): readonly string[] {
   const isNamed = ({ unread: kind, why }: Unread): boolean => !isBgpKind(kind) && !(why === 'Missing' && kind === 'ServiceCIDR')
-  const ofKinds = [...unread.values()].filter(isNamed).map((one) => whyUnread(one, installation))
+  const ofKinds = [...unread.values()].filter(isNamed).map((failure) => whyUnread(failure, installation))
   return [whyAssumed(installation) ?? [], ofKinds].flat()
 }
 

@@ -118,7 +118,7 @@ export async function listPrograms(client: Client, namespace?: string): Promise<
     const query = new URLSearchParams({ labelSelector: `${label} in (controller,speaker)` })
     const pods = z.array(pod).safeParse(ifRead(await readObjects(client, `${path}?${query}`))?.objects).data
     if (pods === undefined) return undefined
-    programs.push(...pods.flatMap((one) => viewProgram(one, label) ?? []))
+    programs.push(...pods.flatMap((pod) => viewProgram(pod, label) ?? []))
   }
   return programs
 }
@@ -135,7 +135,8 @@ export function findRole(podOrTemplate: unknown): string | undefined {
 /** Other projects have pods with these labels too. An evicted pod may have flags that were changed long ago. */
 function viewProgram({ metadata, spec, status }: z.output<typeof pod>, label: string): InstalledProgram | undefined {
   const main =
-    spec.containers.find((one) => one.name === metadata.labels[label] && isProgram(one)) ?? spec.containers.find(isProgram)
+    spec.containers.find((container) => container.name === metadata.labels[label] && isProgram(container)) ??
+    spec.containers.find(isProgram)
   if (main === undefined || status.phase === 'Failed' || status.phase === 'Succeeded') return undefined
   const { isClarion, flags, env } = viewContainer(main)
   const seen = status.containerStatuses?.find(({ name }) => name === main.name)
@@ -158,7 +159,8 @@ type Container = z.output<typeof container>
 
 const hasVariable = ({ env }: Container, prefix: string): boolean => env.some(({ name }) => name.startsWith(prefix))
 
-export const isProgram = (one: Container): boolean => hasVariable(one, 'METALLB_') || /metallb|clarion/.test(one.image)
+export const isProgram = (container: Container): boolean =>
+  hasVariable(container, 'METALLB_') || /metallb|clarion/.test(container.image)
 
 export function viewContainer(main: Container): Pick<InstalledProgram, 'isClarion' | 'flags' | 'env'> {
   const env = new Map(main.env.flatMap(({ name, value }) => (value === undefined ? [] : [[name, value] as const])))

@@ -50,7 +50,7 @@ function viewFrrConfiguration(object: unknown): FrrConfiguration {
   return {
     ...metadata,
     node: metadata.name === `metallb-${selected}` ? selected : undefined,
-    routers: instances.flatMap(({ neighbors }) => neighbors.flatMap((one) => one.address ?? one.interface ?? [])),
+    routers: instances.flatMap(({ neighbors }) => neighbors.flatMap((neighbor) => neighbor.address ?? neighbor.interface ?? [])),
     prefixes: instances.flatMap(({ prefixes }) => prefixes),
   }
 }

@@ -73,12 +73,12 @@ export async function readNeighbours(client: ApiClient, facts: ClusterFacts): Pr
   const hasKubeRouter = listKubeRouters(daemonSets).length > 0
   const nodes = lacksSpeaker || hasKubeRouter ? await list(client, '/api/v1/nodes', node) : []
   if (typeof nodes === 'string') return { failure: nodes }
-  const agent = daemonSets.find((one) => one.metadata.labels['k8s-app'] === 'cilium')
+  const agent = daemonSets.find((daemonSet) => daemonSet.metadata.labels['k8s-app'] === 'cilium')
   return {
     daemonSets,
     cilium: agent && (await readCilium(client, agent.metadata.namespace)),
-    taints: new Map(nodes.map((one) => [one.metadata.name, one.spec.taints])),
-    annotatedRouters: nodes.flatMap((one) => listAnnotatedRouters(one.metadata.annotations)),
+    taints: new Map(nodes.map((node) => [node.metadata.name, node.spec.taints])),
+    annotatedRouters: nodes.flatMap((node) => listAnnotatedRouters(node.metadata.annotations)),
   }
 }
 
@@ -107,7 +107,7 @@ async function readCilium(client: ApiClient, namespace: string): Promise<Neighbo
 async function listCiliumNames(client: ApiClient, plural: string): Promise<readonly string[] | string> {
   for (const version of ['v2', 'v2alpha1']) {
     const found = await readObjects(client, `/apis/cilium.io/${version}/${plural}`)
-    if ('objects' in found) return found.objects.map((one) => textAt(one, 'metadata', 'name') ?? '')
+    if ('objects' in found) return found.objects.map((object) => textAt(object, 'metadata', 'name') ?? '')
     if (found.status !== 404) return found.failure
   }
   return []

@@ -88,7 +88,7 @@ const listSlices = async (view: Named, list: ListObjects): Promise<readonly z.ou
 
 export async function endpointsLackPort(view: Named, wanted: ServicePort, list: ListObjects): Promise<boolean> {
   const slices = await listSlices(view, list)
-  return slices.length > 0 && !slices.some(({ ports }) => ports?.some((one) => one.name === wanted.name))
+  return slices.length > 0 && !slices.some(({ ports }) => ports?.some((slicePort) => slicePort.name === wanted.name))
 }
 
 const writeSelector = (selector: Labels): string =>

@@ -138,16 +138,18 @@ export const isFromOtherSubnet = ({ address, inSubnet }: OwnerState, answering: 
 /** The speakers that answer for each address where its clients ask. */
 export function indexAnswering(states: readonly SpeakerState[]): ReadonlyMap<string, readonly AddressState[]> {
   const answering = states.flatMap(({ node, addresses }) =>
-    addresses.items.filter((one) => one.owner === node && one.interfaces.length > 0),
+    addresses.items.filter((addressState) => addressState.owner === node && addressState.interfaces.length > 0),
   )
   const byAddress = Map.groupBy(answering, ({ address }) => address)
-  return new Map(Array.from(byAddress, ([address, all]) => [address, all.filter((one) => !isFromOtherSubnet(one, all))]))
+  return new Map(
+    Array.from(byAddress, ([address, all]) => [address, all.filter((addressState) => !isFromOtherSubnet(addressState, all))]),
+  )
 }
 
 /** Nodes that answer for one address and do not know of each other. On different links two nodes may answer. */
 export function findRivals(held: readonly AddressState[]): readonly string[] {
   const isRival = (a: AddressState, b: AddressState) => a !== b && !namesOwner(a, b.owner) && !namesOwner(b, a.owner)
-  return held.filter((one) => held.some((other) => isRival(one, other))).flatMap(({ owner }) => owner ?? [])
+  return held.filter((addressState) => held.some((other) => isRival(addressState, other))).flatMap(({ owner }) => owner ?? [])
 }
 
 /** Gossip needs seconds to miss a node, so one whose heartbeats were lost and are not back is no member any more. */

@@ -26,7 +26,7 @@ export function findMissed(nodes: Iterable<string>, speakers: readonly SpeakerSu
     .map(({ node, members, lost }) => ({
       node,
       members: members && new Set(members),
-      lost: new Map(lost.map((one) => [one.node, one.since])),
+      lost: new Map(lost.map((loss) => [loss.node, loss.since])),
     }))
   const missed = new Map<string, string | null>()
   for (const name of nodes) {
@@ -53,7 +53,7 @@ export function findLinkOwners(
   testimonies: readonly Testimony[],
   missed: MissedNodes,
 ): ReadonlyMap<string, readonly AddressState[]> {
-  const heardAt = new Map(testimonies.map((one) => [one.speaker.node, one.heardAt]))
+  const heardAt = new Map(testimonies.map((testimony) => [testimony.speaker.node, testimony.heardAt]))
   const isOutdated = (claim: AddressState, other: AddressState): boolean =>
     other.since > claim.since &&
     !missed.has(other.owner ?? '') &&

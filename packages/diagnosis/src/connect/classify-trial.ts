@@ -107,7 +107,7 @@ function classifyKnown(trial: Trial, { place, message: fault, remedy }: KnownFau
 
 /** A missing reply is never a problem, because a server may owe none to this machine. It keeps the Service from counting as working. */
 function addSilence(trial: Trial, classified: Classified): Classified {
-  const worst = REPLIES.find((one) => trial.ports.some((port) => isAccepted(port) && port.reply === one))
+  const worst = REPLIES.find((reply) => trial.ports.some((port) => isAccepted(port) && port.reply === reply))
   const silence = SILENCES[worst ?? '']
   if (silence === undefined) return classified
   const { caveat, remedy } = silence
@@ -152,7 +152,7 @@ function classifyFailure(trial: Trial, failure: Failure): Classified {
   if (failure.isLimited) return classifyLimited(trial, failure)
   if (failure.port.protocol === 'UDP') return classifyDns(trial, failure)
   if (isErratic(failure)) return classifyErratic(trial, failure)
-  const closed = namePorts(ports.filter((one) => !isOpen(one)))
+  const closed = namePorts(ports.filter((port) => !isOpen(port)))
   const failed = `${service.key} accepts no connection to ${closed}${trial.other ? ` at ${trial.address}` : ''}`
   const isPartial = ports.some(isOpen)
   // Cilium's Gateway works with endpoints that lack its ports, but those have numbers.

@@ -36,13 +36,13 @@ export async function dialOften(
   const repeat = (length: number) => stagger(Array.from({ length }), once)
   const all = [...before, ...(await repeat(Math.min(times, MAX_DIALS) - before.length))]
   if (countCutOff(all) > 0) all.push(...(await repeat(FAILURES_OF_A_LIMIT - countCutOff(all))))
-  const reply = REPLIES.find((worst) => all.some((one) => one.reply === worst))
-  const dnsCode = [...new Set(all.flatMap((one) => one.dnsCode ?? []))].join(', ')
+  const reply = REPLIES.find((worst) => all.some((attempt) => attempt.reply === worst))
+  const dnsCode = [...new Set(all.flatMap((attempt) => attempt.dnsCode ?? []))].join(', ')
   return {
-    result: all.find((one) => !isAccepted(one))?.result ?? 'accepted',
+    result: all.find((attempt) => !isAccepted(attempt))?.result ?? 'accepted',
     tried: all.length,
     accepted: all.filter(isAccepted).length,
-    ...(reply && { reply, replyCount: all.filter((one) => one.reply === reply).length }),
+    ...(reply && { reply, replyCount: all.filter((attempt) => attempt.reply === reply).length }),
     ...(dnsCode && { dnsCode }),
     isLimited: countCutOff(all) > 0,
   }

@@ -82,7 +82,9 @@ export async function tryServices(
   }
 
   async function tryService(view: ServiceView, depth: Depth): Promise<Trial | Untried> {
-    const [first = view.ips[0], second] = view.ips.filter((one) => own.some(({ ip }) => familyOf(ip) === familyOf(one)))
+    const [first = view.ips[0], second] = view.ips.filter((serviceIp) =>
+      own.some(({ ip }) => familyOf(ip) === familyOf(serviceIp)),
+    )
     if (first === undefined) return { service: view, untried: 'it has no IP' }
     const [trial, other] = await Promise.all([tryAddress(view, first, depth), second && tryAddress(view, second, depth)])
     return isTried(trial) ? joinFamilies(view.ips, trial, other && isTried(other) ? other : undefined) : trial
@@ -98,7 +100,7 @@ export async function tryServices(
     const sparedPorts = depth === 'each node' && sample.includes(view.key) ? [] : testable.filter(isGuarded)
     const ports = testable.filter((port) => !sparedPorts.includes(port))
     if (ports.length === 0) return { ...leaveOut('its server may ban clients that do not log in'), sparedPorts }
-    const owner = owners.find((one) => one.address === address && one.node !== null)
+    const owner = owners.find((candidate) => candidate.address === address && candidate.node !== null)
     const pods = countPodsByNode(facts.endpoints.get(view.key))
     const [anyNode = ''] = [...pods.keys(), ...facts.nodes.keys()]
     const node = findNode(owner?.standsInFor ?? owner?.node ?? anyNode, address, facts)
@@ -109,7 +111,7 @@ export async function tryServices(
       depth === 'one connection' ? ports.toSorted((a, b) => ratePort(a) - ratePort(b)).slice(0, 1) : ports.slice(0, MAX_PORTS)
     const tried = await tryPorts((port) => network.exchange(address, port.port, port), chosen, dials)
     // UDP may go unanswered on purpose, so a failure of TCP says more.
-    const failed = tried.filter((one) => !isAccepted(one))
+    const failed = tried.filter((attempt) => !isAccepted(attempt))
     const ofTcp = failed.filter(({ port }) => port.protocol === 'TCP')
     const closed = ofTcp.find(isErratic) ?? ofTcp[0] ?? failed[0]
     const failure = closed && (await examinePort(view, spec, closed, { address, node, dials, depth }))
@@ -144,11 +146,11 @@ async function tryPorts(
 ): Promise<readonly TriedPort[]> {
   const first = await stagger(ports, async (port) => ({ port, ...(await once(port)) }))
   const open = first.filter(({ port }) => !isGuarded(port))
-  const chosen = [open.find(isAccepted), open.find((one) => !isAccepted(one))]
+  const chosen = [open.find(isAccepted), open.find((attempt) => !isAccepted(attempt))]
   return Promise.all(
-    first.map(async (one) => ({
-      port: one.port,
-      ...(await dialOften(() => once(one.port), chosen.includes(one) ? dials : 1, [one])),
+    first.map(async (attempt) => ({
+      port: attempt.port,
+      ...(await dialOften(() => once(attempt.port), chosen.includes(attempt) ? dials : 1, [attempt])),
     })),
   )
 }

@@ -36,7 +36,7 @@ export function findVantage(facts: ClusterFacts, own: readonly { readonly ip: Ip
 export function findNode(name: string, like: Ip, { nodes, speakers }: ClusterFacts): NodeAddress | undefined {
   const pod = speakers.values().find(({ node }) => node === name)
   const ips = [...(pod ? [pod.ip] : []), ...listHostIps(nodes.get(name))]
-  const ip = ips.find((one) => familyOf(one) === familyOf(like)) ?? ips[0]
+  const ip = ips.find((candidate) => familyOf(candidate) === familyOf(like)) ?? ips[0]
   return ip && { name, ip, gossipPort: pod?.gossipPort ?? GOSSIP_PORT }
 }
 

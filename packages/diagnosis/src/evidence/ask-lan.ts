@@ -85,7 +85,7 @@ export async function askArp(
   ask = askOnLinks,
 ): Promise<Reading<readonly ArpAnswer[]>> {
   // A host on another LAN, such as a laptop's Wi-Fi, may have the same IP, and no client would meet it.
-  const isAskedOn = (link: Link, ip: Ip) => isInSubnet(link, ip) || !all.some((one) => isInSubnet(one, ip))
+  const isAskedOn = (link: Link, ip: Ip) => isInSubnet(link, ip) || !all.some((other) => isInSubnet(other, ip))
   const listAsked = (link: Link) => addresses.filter((ip) => isAskedOn(link, ip) && chooseSource(link, ip) !== undefined)
   const links = all.filter((link) => link.carrier && listAsked(link).length > 0)
   if (addresses.length > 0 && links.length === 0)
@@ -150,7 +150,7 @@ function chooseControls(link: Link, address: Ip, { ofNodes, ofServices }: KnownA
 /** Chooses the sender as the kernel would. A request from the target itself would be an announcement. */
 function chooseSource(link: Link, target: Ip): Ip | undefined {
   const own = link.addresses.filter(({ ip }) => familyOf(ip) === 'ipv4' && ip !== target)
-  return (own.find((one) => isInSubnet({ ...link, addresses: [one] }, target)) ?? own[0])?.ip
+  return (own.find((address) => isInSubnet({ ...link, addresses: [address] }, target)) ?? own[0])?.ip
 }
 
 /** A client's request. One from 0.0.0.0 would mean "I am about to take this address" (RFC 5227), and dhcpcd gives way after two. */

@@ -86,7 +86,7 @@ export function groupServices(
     from === 'status' &&
     facts.nodes.get(node ?? '')?.notReady === true &&
     statusesOf(service, facts).some((report) => report.node !== node && !answers(report))
-  const unowned = new Set(owners.filter((one) => one.from === 'nobody' || isOutdated(one)).map(({ service }) => service))
+  const unowned = new Set(owners.filter((owner) => owner.from === 'nobody' || isOutdated(owner)).map(({ service }) => service))
   // Routers may get only one IP of a dual-stack Service. It is announced then, and a check names the other IP.
   for (const { from, service } of owners) if (from === 'bgp') unowned.delete(service)
   const isDelegated = hasOtherAnnouncer(connection)

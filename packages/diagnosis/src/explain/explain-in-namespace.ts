@@ -30,7 +30,7 @@ export async function explainInNamespace(
     throw new CommandRefused(`${whyUnread(forbidden)} If you may read the Service’s namespace, name it with -n.`)
   const [found] = read.flatMap((connection) => {
     const views = [...(connection?.facts.services.values() ?? [])]
-    const view = views.find((one) => one.name === name) ?? listHolders(views, parseIp(name), target?.port)[0]
+    const view = views.find((service) => service.name === name) ?? listHolders(views, parseIp(name), target?.port)[0]
     return connection && view ? { connection, view } : []
   })
   if (found === undefined)
@@ -61,7 +61,7 @@ async function readNamespace(whole: ClusterConnection, name: string): Promise<Cl
   const { client, namespace } = whole
   if (client === undefined || !/^[a-z0-9-]+$/.test(name)) return undefined
   const read = await readApi({ client, kinds: ['Service', 'EndpointSlice'], namespace, speakerSelector: '', servicesIn: name })
-  const unread = new Map(read.unread.map((one) => [one.unread, one]))
+  const unread = new Map(read.unread.map((failure) => [failure.unread, failure]))
   return unread.has('Service') ? undefined : { ...whole, facts: read.facts, unread }
 }
 

@@ -57,7 +57,7 @@ export async function explainService(
   ])
   const found = runChecks({ ...evidence, focus: { view, decided } })
   const { health } = evidence
-  const candidates = reported.candidates.map((one) => showHealth(one, health.get(one.node)))
+  const candidates = reported.candidates.map((candidate) => showHealth(candidate, health.get(candidate.node)))
   const layer2 = await nameCulprit({ ...reported, candidates }, view, connection, decided.config)
   const routes = bgpPart(view, connection, decided, health)
   const bgp = routes && (await nameCulprit(routes, view, connection, decided.config))
@@ -122,20 +122,24 @@ async function gatherForService(
 /** Chooses the findings about a Service and its addresses. One that has a cause is replaced by that cause. */
 function chooseFindings({ key, ips }: ServiceView, found: readonly Found[]): readonly Found[] {
   const own = found.filter(({ name }) => name === key || ips.some((ip) => ip === name))
-  const chosen = new Set(own.flatMap((one) => (one.causes.length > 0 ? one.causes : one)))
-  return found.filter((one) => chosen.has(one) && !CHECKS[one.kind].hasSection && (one.is !== 'service' || one.name === key))
+  const chosen = new Set(own.flatMap((finding) => (finding.causes.length > 0 ? finding.causes : finding)))
+  return found.filter(
+    (finding) => chosen.has(finding) && !CHECKS[finding.kind].hasSection && (finding.is !== 'service' || finding.name === key),
+  )
 }
 
 const writeNotes = (shown: readonly Found[]): readonly Pick<Finding, 'message' | 'remedy'>[] =>
   [...Map.groupBy(shown, ({ kind }) => kind).values()].flatMap<Pick<Finding, 'message' | 'remedy'>>((alike) =>
-    alike[0]?.is === 'service' ? alike.map((one) => ({ message: describeFault(one), remedy: one.remedy })) : joinAlike(alike),
+    alike[0]?.is === 'service'
+      ? alike.map((finding) => ({ message: describeFault(finding), remedy: finding.remedy }))
+      : joinAlike(alike),
   )
 
 /** The Service may be there with a typing error. */
 function whyMissing(key: ServiceKey, { name, facts }: ClusterConnection, cooldowns: Explanation['rests']): string {
   const faults = facts.faults.map(({ where, message }) => `${where}: ${message}`)
-  const its = faults.find((fault) => fault.includes(`Service ${key}: `))
-  if (its !== undefined) return `The Service ${key} cannot be read: ${its}.`
+  const ownFault = faults.find((fault) => fault.includes(`Service ${key}: `))
+  if (ownFault !== undefined) return `The Service ${key} cannot be read: ${ownFault}.`
   const meant = likelyService(key, [...facts.services.keys()]) || '.'
   const kept = cooldowns.map(({ address, until }) => ` ${address} is kept for it until ${until}.`)
   const nameless = faults.filter((fault) => !NAMES_OBJECT.test(fault)).slice(0, MAX_NAMELESS)
@@ -148,7 +152,7 @@ const MAX_NAMELESS = 5
 
 /** People often leave out the namespace, or give it with -n as for kubectl. */
 function likelyService(key: ServiceKey, known: readonly ServiceKey[]): string {
-  const elsewhere = known.filter((one) => one.endsWith(key.slice(key.indexOf('/')))).slice(0, MAX_MEANT)
+  const elsewhere = known.filter((knownKey) => knownKey.endsWith(key.slice(key.indexOf('/')))).slice(0, MAX_MEANT)
   return elsewhere.length === 0 ? didYouMean(key, known) : `: did you mean ${elsewhere.join(' or ')}?`
 }
 
@@ -168,8 +172,10 @@ async function announcementOf(
   const reports = statusesOf(key, connection.facts)
   const reported = reportedPart(replies, reports, at)
   const part = 'silent' in reported ? computedPart(key, connection, decided, at) : reported
-  const candidates = part.candidates.map((one) =>
-    one.standing === 'NoSpeaker' && lacksSpeaker(one.node, connection.facts) ? { ...one, remedy: RUN_SPEAKER } : one,
+  const candidates = part.candidates.map((candidate) =>
+    candidate.standing === 'NoSpeaker' && lacksSpeaker(candidate.node, connection.facts)
+      ? { ...candidate, remedy: RUN_SPEAKER }
+      : candidate,
   )
   return { ...part, candidates, notes: [...part.notes, ...('silent' in reported ? reported.silent : [])] }
 }

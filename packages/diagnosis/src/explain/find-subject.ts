@@ -40,11 +40,11 @@ export async function findSubject(
   const { services } = connection.facts
   const key = `${prefix}/${name}`
   if (prefix !== undefined && (!KIND.test(prefix) || services.has(key))) return { key, sharers: [] }
-  const namesakes = options.allNamespaces ? [...services.keys()].filter((one) => one.endsWith(`/${name}`)) : []
+  const namesakes = options.allNamespaces ? [...services.keys()].filter((serviceKey) => serviceKey.endsWith(`/${name}`)) : []
   if (namesakes.length > 1) throw new CommandRefused(`Several Services have this name. Choose one: ${nameSome(namesakes)}.`)
   if (namesakes[0] !== undefined) return { key: namesakes[0], sharers: [] }
   const keys = listNamespacesToSearch(connection, options).map((namespace) => `${namespace}/${name}`)
-  return { key: keys.find((one) => services.has(one)) ?? keys[0] ?? key, sharers: [] }
+  return { key: keys.find((serviceKey) => services.has(serviceKey)) ?? keys[0] ?? key, sharers: [] }
 }
 
 /** Returns the namespaces in which a Service's bare name is looked up, in this order. */
@@ -56,7 +56,7 @@ function listNamespacesToSearch(connection: ClusterConnection, options: ClusterO
 
 /** If several Services share an address, the one with the port comes first. */
 export function listHolders(views: Iterable<ServiceView>, ip: Ip | undefined, port: number | undefined): readonly ServiceView[] {
-  const hasPort = ({ ports }: ServiceView) => Number(ports.some((one) => one.endsWith(`/${port}`)))
+  const hasPort = ({ ports }: ServiceView) => Number(ports.some((servicePort) => servicePort.endsWith(`/${port}`)))
   return [...views]
     .filter(({ ips }) => ip && ips.includes(ip))
     .sort((a, b) => hasPort(b) - hasPort(a) || (a.key < b.key ? -1 : 1))
@@ -65,7 +65,7 @@ export function listHolders(views: Iterable<ServiceView>, ip: Ip | undefined, po
 async function findByAddress(ip: Ip, connection: ClusterConnection, port: number | undefined): Promise<ExplainedSubject> {
   const holders = listHolders(connection.facts.services.values(), ip, port)
   const [key, ...sharers] = holders.map((view) => view.key)
-  const mayBeNodePort = port !== undefined && !holders[0]?.ports.some((one) => one.endsWith(`/${port}`))
+  const mayBeNodePort = port !== undefined && !holders[0]?.ports.some((servicePort) => servicePort.endsWith(`/${port}`))
   const owner = mayBeNodePort ? (await findNodePort(port, connection))?.key : undefined
   if (owner !== undefined && (sharers.includes(owner) || listNodeIps(connection.facts).includes(ip)))
     return { key: owner, sharers: [] }

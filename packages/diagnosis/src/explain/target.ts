@@ -37,7 +37,7 @@ export async function findNodePort(
 ): Promise<{ readonly key: ServiceKey; readonly port: number } | undefined> {
   const path = `/api/v1${namespace === undefined ? '' : `/namespaces/${namespace}`}/services`
   const listed = client && ifRead(await readObjects(client, path, 'spec.type=LoadBalancer'))
-  for (const { metadata, spec } of listed?.objects.flatMap((one) => service.safeParse(one).data ?? []) ?? []) {
+  for (const { metadata, spec } of listed?.objects.flatMap((object) => service.safeParse(object).data ?? []) ?? []) {
     const port = spec.ports.find(({ nodePort }) => nodePort === wanted)?.port
     if (port !== undefined) return { key: serviceKey(metadata.namespace, metadata.name), port }
   }
@@ -51,7 +51,7 @@ export async function evaluateTarget(
   connection: ClusterConnection,
 ): Promise<Explanation> {
   const { service: key, ports, addresses } = explanation
-  if (ports.some((one) => one.startsWith(`${port}/`))) return explanation
+  if (ports.some((servicePort) => servicePort.startsWith(`${port}/`))) return explanation
   const found = await findNodePort(port, connection, key.split('/')[0])
   const isNodePort = found?.key === key
   const message = isNodePort

@@ -129,7 +129,8 @@ export class FollowedSpeaker {
         const lost = line.speaker.lost.map(({ node, since }) => ({ node, since: toOurTime(since) }))
         speaker = { ...line.speaker, lost, movesSince: line.speaker.movesSince && toOurTime(line.speaker.movesSince) }
       }
-      for (const one of line.addresses ?? []) addresses.set(one.address, { ...one, since: toOurTime(one.since) })
+      for (const addressState of line.addresses ?? [])
+        addresses.set(addressState.address, { ...addressState, since: toOurTime(addressState.since) })
       for (const address of line.dropped ?? []) addresses.delete(address)
       for (const move of line.moves ?? []) onMove(`${move.address} ${move.to} ${move.at}`, { ...move, at: toOurTime(move.at) })
       const hasChanges = (line.speaker ?? line.addresses ?? line.dropped ?? line.moves) !== undefined

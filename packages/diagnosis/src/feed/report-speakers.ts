@@ -22,10 +22,12 @@ export function reportSpeakers(
     names,
     all.map(({ speaker }) => speaker),
   )
-  const heard = new Map(all.filter((one) => !isSilentSinceLoss(one, missed)).map((one) => [one.speaker.node, one]))
+  const heard = new Map(
+    all.filter((testimony) => !isSilentSinceLoss(testimony, missed)).map((testimony) => [testimony.speaker.node, testimony]),
+  )
   const linkOwners = findLinkOwners([...heard.values()], missed)
   const standIns = Map.groupBy([...linkOwners.values()].flat(), ({ standsInFor }) => standsInFor)
-  const heardAt = new Map(followed.map((one) => [one.testimony?.speaker.node ?? one.from, one.heardAt]))
+  const heardAt = new Map(followed.map((speaker) => [speaker.testimony?.speaker.node ?? speaker.from, speaker.heardAt]))
   const health = believedHealth(
     connection.facts,
     Array.from(heard.values(), ({ speaker }) => speaker),
@@ -60,7 +62,7 @@ export function reportSpeakers(
     silent: followed.flatMap(({ from, failure }) => (failure === undefined ? [] : { from, failure })),
     isForbidden: followed.some(({ isForbidden }) => isForbidden),
     isLive: all.length > 0,
-    heardAt: stamp(Math.max(0, ...followed.map((one) => one.heardAt ?? 0))),
+    heardAt: stamp(Math.max(0, ...followed.map((speaker) => speaker.heardAt ?? 0))),
     notes: describeLimits(all, followed.length < names.length),
   }
 }

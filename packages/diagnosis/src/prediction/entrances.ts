@@ -40,7 +40,7 @@ export interface Entrance {
 /** `view` can differ from the stored Service, to try a fix. */
 export function findEntrances(site: Site, view: ServiceView): readonly Entrance[] {
   const asIf = { ...site, facts: { ...site.facts, services: new Map([[view.key, view]]) } }
-  return [enterByLayer2(asIf, view), enterByBgp(asIf, view)].flatMap((one) => (one?.used.length ? one : []))
+  return [enterByLayer2(asIf, view), enterByBgp(asIf, view)].flatMap((entrance) => (entrance?.used.length ? entrance : []))
 }
 
 function enterByLayer2({ facts, speakers, connection, health }: Site, { key }: ServiceView): Entrance | undefined {

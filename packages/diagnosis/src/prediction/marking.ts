@@ -21,7 +21,7 @@ export function findMarkingObstacle(site: Site, view: ServiceView, dead: string)
   const marking = controllers.filter((controller) => readSwitch(controller, 'mark-pods-of-lost-nodes'))
   const [survivor] = marking.filter(({ node }) => node !== dead)
   const reporters = [...speakers].filter(
-    ([node, one]) => node !== dead && sendsHeartbeats(one) && readSwitch(one, 'report-lost-nodes'),
+    ([node, speaker]) => node !== dead && sendsHeartbeats(speaker) && readSwitch(speaker, 'report-lost-nodes'),
   )
   if (speakers.size < FEWEST_SPEAKERS) return { why: 'marking pods NotReady needs three speakers' }
   if (!speakers.has(dead))
@@ -55,7 +55,7 @@ function choosePodsByService(
 ): ReadonlyMap<ServiceKey, readonly PodChoice[]> {
   const slices = backends.slices.get(namespace) ?? []
   const { services, nodes, speakers } = connection.facts
-  const byIndex = new Map(slices.map((one, i) => [`${i}`, one]))
+  const byIndex = new Map(slices.map((slice, i) => [`${i}`, slice]))
   const facts = { services, nodes, speakers, reports: new Map(), slices: byIndex, isStale: false }
   const choices = choosePods(dead, new Set([dead]), facts, { lbClass, namespaces })
   const byUid = new Map(choices.map((choice) => [choice.pod.uid, choice]))

@@ -80,7 +80,8 @@ function createLossPredictor(site: Site, view: ServiceView, entrances: readonly 
     if (left.length === 0) return [ofPods ?? loseLastEntrance(view)]
     return [used.includes(dead) ? switchFrom(dead) : [], ofPods ?? []].flat()
   }
-  return (dead) => entrances.flatMap((one) => evaluateEntrance(dead, one)).reduce((a, b) => (isWorse(b, a) ? b : a), UNAFFECTED)
+  return (dead) =>
+    entrances.flatMap((entrance) => evaluateEntrance(dead, entrance)).reduce((a, b) => (isWorse(b, a) ? b : a), UNAFFECTED)
 }
 
 type LosePods = (dead: readonly string[], entries: readonly string[]) => Outage | undefined

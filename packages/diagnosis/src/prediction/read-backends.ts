@@ -73,15 +73,18 @@ export async function fetchBackends(
   })
   const services = ofServices.objects.flatMap((object) => service.safeParse(object).data ?? [])
   const published = services.filter(({ spec }) => spec.publishNotReadyAddresses)
-  const byService = Map.groupBy(slices, (one) => one.service)
+  const byService = Map.groupBy(slices, (slice) => slice.service)
   const daemonSets = ifRead(ofDaemonSets)?.objects.flatMap((object) => daemonSet.safeParse(object).data ?? []) ?? []
   const nodeAt = new Map(facts.nodes.values().flatMap((node) => listHostIps(node).map((ip) => [ip, node.name] as const)))
   return {
     selected: new Map(
-      services.map((one) => [serviceKey(one.metadata.namespace, one.metadata.name), findSelected(one, daemonSets)]),
+      services.map((service) => [
+        serviceKey(service.metadata.namespace, service.metadata.name),
+        findSelected(service, daemonSets),
+      ]),
     ),
     ready: new Map(Array.from(byService, ([key, own]) => [key, listReady(own, nodeAt)])),
-    slices: Map.groupBy(slices, (one) => one.service.slice(0, one.service.indexOf('/'))),
+    slices: Map.groupBy(slices, (slice) => slice.service.slice(0, slice.service.indexOf('/'))),
     neverUnready: new Set(published.map(({ metadata }) => serviceKey(metadata.namespace, metadata.name))),
   }
 }
@@ -103,9 +106,9 @@ function findSelected(
 ): 'one pod' | 'DaemonSet' | undefined {
   const wanted = Object.entries(spec.selector)
   if (wanted.some(([label]) => LABELS_OF_ONE_POD.includes(label))) return 'one pod'
-  const isSelected = (one: z.output<typeof daemonSet>) =>
-    one.metadata.namespace === metadata.namespace &&
-    wanted.every(([label, value]) => one.spec.template.metadata.labels[label] === value)
+  const isSelected = (candidate: z.output<typeof daemonSet>) =>
+    candidate.metadata.namespace === metadata.namespace &&
+    wanted.every(([label, value]) => candidate.spec.template.metadata.labels[label] === value)
   return wanted.length > 0 && daemonSets.some(isSelected) ? 'DaemonSet' : undefined
 }
 
@@ -117,7 +120,11 @@ function listReady(slices: readonly z.output<typeof slice>[], nodeAt: ReadonlyMa
     const label = metadata.labels['endpointslice.kubernetes.io/managed-by']
     const manager = label === MIRROR ? undefined : label
     const ready = endpoints?.filter(({ conditions }) => conditions.ready !== false) ?? []
-    return ready.map((one) => ({ ...one, manager, nodeName: one.nodeName ?? nodeAt.get(parseIp(one.addresses[0] ?? '')) }))
+    return ready.map((endpoint) => ({
+      ...endpoint,
+      manager,
+      nodeName: endpoint.nodeName ?? nodeAt.get(parseIp(endpoint.addresses[0] ?? '')),
+    }))
   })
 }
 

@@ -65,7 +65,7 @@ export function findUnserved(
         ...reported.filter(({ why }) => why !== 'NoEndpoints'),
         ...findIpsWithoutEndpoints(view, facts.endpoints.get(view.key) ?? []),
       ]
-  return all.map((one) => ({ address: one.ip, ...describeUnserved(one) }))
+  return all.map((unserved) => ({ address: unserved.ip, ...describeUnserved(unserved) }))
 }
 
 /** People expect spec.externalIPs to request an address. One outside the pools may be meant, behind NAT or keepalived. */
@@ -78,7 +78,9 @@ export function findIdleExternalIps(
   const isInPool = (ip: Ip) => config?.pools.some(({ cidrs }) => cidrs.some((cidr) => cidrContains(cidr, ip)))
   const found = new Map<ServiceKey, Words>()
   for (const { key, externalIps } of listing) {
-    const ip = externalIps?.find((one) => !assigned.has(one) && isInPool(one) && nodeOf(one, nodes) === undefined)
+    const ip = externalIps?.find(
+      (externalIp) => !assigned.has(externalIp) && isInPool(externalIp) && nodeOf(externalIp, nodes) === undefined,
+    )
     if (ip === undefined) continue
     found.set(key, {
       message: `no node announces ${ip}, because spec.externalIPs requests no address of a pool`,

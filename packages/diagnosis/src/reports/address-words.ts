@@ -79,10 +79,13 @@ const labelled = (what: string, { text }: Selector): string => (text === '' ? `a
 /** Returns no entry for a pool that all Services may use. */
 export function listTeams({ allocation }: PoolView): readonly string[] {
   if (allocation === undefined) return []
-  const namespaces = [...allocation.namespaces, ...allocation.namespaceSelectors.map((one) => labelled('namespaces', one))]
-  const services = allocation.serviceSelectors.map((one) => labelled('Services', one)).join(' or ')
+  const namespaces = [
+    ...allocation.namespaces,
+    ...allocation.namespaceSelectors.map((selector) => labelled('namespaces', selector)),
+  ]
+  const services = allocation.serviceSelectors.map((selector) => labelled('Services', selector)).join(' or ')
   if (services === '') return namespaces
-  return namespaces.length === 0 ? [services] : namespaces.map((one) => `${one} (${services})`)
+  return namespaces.length === 0 ? [services] : namespaces.map((namespace) => `${namespace} (${services})`)
 }
 
 export function listReservedFor({ allow, autoBind, autoBindNamespaces }: Reservation): readonly string[] {
@@ -91,7 +94,7 @@ export function listReservedFor({ allow, autoBind, autoBindNamespaces }: Reserva
       namespaceSelector && labelled('namespaces', namespaceSelector),
       serviceSelector && labelled('Services', serviceSelector),
     ]
-    const [first = '', ...more] = [namespaces && [...namespaces].join(', '), ...limits].filter((one) => one !== undefined)
+    const [first = '', ...more] = [namespaces && [...namespaces].join(', '), ...limits].filter((limit) => limit !== undefined)
     return more.length === 0 ? first : `${first} (${more.join(', ')})`
   })
   return [...new Set([...autoBindNamespaces, ...autoBind, ...allowed])]

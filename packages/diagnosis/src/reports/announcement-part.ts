@@ -65,9 +65,9 @@ export function reportedPart(
     no: best.unanswered ?? (best.refused === null ? refusal : { why: best.refused, ...unansweredBecause(best.refused) }),
     advertisements: best.advertisements,
     candidates: best.candidates.items.map(
-      (one): CandidatePart => ({
-        ...one,
-        remedy: restarting.has(one.node) ? 'wait: its speaker restarts' : standingRemedy(one.standing),
+      (candidate): CandidatePart => ({
+        ...candidate,
+        remedy: restarting.has(candidate.node) ? 'wait: its speaker restarts' : standingRemedy(candidate.standing),
       }),
     ),
     owners: best.addresses.flatMap((owned) =>
@@ -80,10 +80,10 @@ export function reportedPart(
 /** The nodes that clients of none of the Service's addresses reach. */
 function findInOtherSubnets(states: readonly ServiceState[]): ReadonlySet<string> {
   const answering = states.flatMap(({ node, addresses }) =>
-    addresses.filter((one) => one.owner === node && one.answered !== false),
+    addresses.filter((addressState) => addressState.owner === node && addressState.answered !== false),
   )
   const isFar = ({ addresses }: ServiceState) =>
-    addresses.some((one) => isFromOtherSubnet(one, answering)) && !addresses.some(({ inSubnet }) => inSubnet)
+    addresses.some((addressState) => isFromOtherSubnet(addressState, answering)) && !addresses.some(({ inSubnet }) => inSubnet)
   return new Set(states.filter(isFar).map(({ node }) => node))
 }
 
@@ -109,14 +109,16 @@ function ownerParts(
   const { address, owner, since, holders = [] } = owned
   const asked = new Set(states.map(({ node }) => node))
   const answering = states.flatMap(({ node, addresses, interfaces }) => {
-    const held = addresses.find((one) => one.address === address && one.owner === node)
+    const held = addresses.find((addressState) => addressState.address === address && addressState.owner === node)
     return held === undefined || held.answered === false ? [] : { ...held, interfaces }
   })
   const said = answering.map((held): OwnerPart => ({ ...partOf(held), interfaces: held.interfaces }))
   // Unlike `/state`, this answer also has the owner that a speaker sees on another node.
   const witnesses = owner === null ? answering : [...answering, owned]
   const missed = new Set(
-    states.flatMap(({ candidates }) => candidates.items.flatMap((one) => (one.standing === 'NoSpeaker' ? one.node : []))),
+    states.flatMap(({ candidates }) =>
+      candidates.items.flatMap((candidate) => (candidate.standing === 'NoSpeaker' ? candidate.node : [])),
+    ),
   )
   const reported = reports
     .filter((report) => answers(report) && trustsStatus(report.node, witnesses, asked, missed))
@@ -153,9 +155,9 @@ const holds = ({ node, addresses }: ServiceState): boolean => addresses.some(({ 
 const agree = (a: ServiceState, b: ServiceState): boolean =>
   a.refused === b.refused &&
   a.addresses.length === b.addresses.length &&
-  a.addresses.every((one) => {
-    const other = b.addresses.find(({ address }) => address === one.address)
-    return other !== undefined && (namesOwner(one, other.owner) || namesOwner(other, one.owner))
+  a.addresses.every((addressState) => {
+    const other = b.addresses.find(({ address }) => address === addressState.address)
+    return other !== undefined && (namesOwner(addressState, other.owner) || namesOwner(other, addressState.owner))
   })
 
 /** From the facts, if no speaker could be reached. A folder without their pods shows manifests, not speakers that are gone. */

@@ -19,6 +19,6 @@ export function areForeign(lost: Refusal, nodes: Nodes): boolean {
 /** The remedy for a Service that requests the address of a node. Undefined: it requests none. */
 export function remedyForRequest(refusal: Refusal, nodes: Nodes): string | undefined {
   if (refusal.why !== 'OutsideEveryPool') return undefined
-  const ip = refusal.ips.find((one) => nodeOf(one, nodes) !== undefined)
+  const ip = refusal.ips.find((candidate) => nodeOf(candidate, nodes) !== undefined)
   return ip && `request an address that is in an IPAddressPool: ${ip} belongs to node ${nodeOf(ip, nodes)?.name}`
 }

@@ -108,7 +108,7 @@ function ownersOf(
     return { address, service: key, node, interfaces, since, because, member, standsInFor, from: 'speaker' }
   })
   const written = statusesOf(key, connection.facts).filter(
-    ({ node }) => !said.some((one) => one.node === node) && trustsStatus(node, linkOwners.get(address) ?? [], heard, missed),
+    ({ node }) => !said.some((owner) => owner.node === node) && trustsStatus(node, linkOwners.get(address) ?? [], heard, missed),
   )
   const last = written.flatMap(({ node, interfaces, lastMove }): readonly OwnerReport[] => {
     const [because = null, member = null] = lastMove?.split(' ') ?? []

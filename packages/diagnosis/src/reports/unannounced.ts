@@ -67,7 +67,7 @@ function describeUnadvertised(view: ServiceView, { connection, config }: Unannou
 
 /** The usual remedy would add the IP of a node to a pool. */
 function describeForeign({ ips }: ServiceView, { connection: { facts } }: UnannouncedContext): Words {
-  const ip = ips.find((one) => nodeOf(one, facts.nodes) !== undefined)
+  const ip = ips.find((candidate) => nodeOf(candidate, facts.nodes) !== undefined)
   return ip === undefined ? {} : { message: `${ip} is the IP of node ${nodeOf(ip, facts.nodes)?.name}`, remedy: STOP_OTHER }
 }
 

@@ -112,7 +112,7 @@ function byKind(objects: readonly ManifestObject[], order: CreationOrder): Omit<
     pools: pools.sort(byName),
     l2Advertisements: l2Advertisements.sort(byName),
     bgp: bgpOf(objects),
-    passwords: new Map(objects.flatMap((one) => (one.kind === 'Secret' && one.password ? [one.password] : []))),
+    passwords: new Map(objects.flatMap((object) => (object.kind === 'Secret' && object.password ? [object.password] : []))),
     reservations,
     quotas,
     gossipSecret,
@@ -122,10 +122,10 @@ function byKind(objects: readonly ManifestObject[], order: CreationOrder): Omit<
 
 function bgpOf(objects: readonly ManifestObject[]): BgpObjects {
   return {
-    advertisements: objects.flatMap((one) => (one.kind === 'BGPAdvertisement' ? one.view : [])),
-    peers: objects.flatMap((one) => (one.kind === 'BGPPeer' ? one.view : [])),
-    bfdProfiles: objects.flatMap((one) => (one.kind === 'BFDProfile' ? one.view : [])),
-    communities: objects.flatMap((one) => (one.kind === 'Community' ? one.view : [])),
+    advertisements: objects.flatMap((object) => (object.kind === 'BGPAdvertisement' ? object.view : [])),
+    peers: objects.flatMap((object) => (object.kind === 'BGPPeer' ? object.view : [])),
+    bfdProfiles: objects.flatMap((object) => (object.kind === 'BFDProfile' ? object.view : [])),
+    communities: objects.flatMap((object) => (object.kind === 'Community' ? object.view : [])),
   }
 }
 

@@ -139,7 +139,7 @@ function checkReservation({ name, spec }: ViewOf<'AddressReservation'>, cluster:
     !(addresses ?? []).every(isAddressEntry) && 'spec.addresses: each must be an address, a range or a CIDR',
     mode !== 'Static' && (allow ?? autoBind ?? expires) !== undefined && 'spec: allow, autoBind and expires are for mode Static',
     mode !== 'Static' && spec.autoBindNamespaces !== undefined && 'spec: autoBindNamespaces is for mode Static',
-    (allow ?? []).some((one) => !one.namespaces && !one.namespaceSelector) &&
+    (allow ?? []).some((rule) => !rule.namespaces && !rule.namespaceSelector) &&
       'spec.allow: needs namespaces or a namespaceSelector',
     fromPool !== undefined && !fromPool.ipv4 && !fromPool.ipv6 && 'spec.fromPool: must request at least one address',
     isChanged(cluster?.reservations.get(name)?.spec.fromPool, fromPool) &&

@@ -25,8 +25,8 @@ export function compareCrd(inCluster: PlainObject, ours: PlainObject): CrdCompar
 export function usesField(object: unknown, field: string): boolean {
   const [path = '', ...value] = field.split('=')
   const steps = path.match(/\[\]|\{\}|[^.[{]+/g) ?? []
-  const found = steps.reduce<readonly unknown[]>((values, step) => values.flatMap((one) => valuesIn(one, step)), [object])
-  return value.length === 0 ? found.length > 0 : found.some((one) => String(one) === value.join('='))
+  const found = steps.reduce<readonly unknown[]>((values, step) => values.flatMap((parent) => valuesIn(parent, step)), [object])
+  return value.length === 0 ? found.length > 0 : found.some((actual) => String(actual) === value.join('='))
 }
 
 function valuesIn(parent: unknown, step: string): readonly unknown[] {

@@ -46,7 +46,7 @@ export function viewL2Status({ metadata, status }: ServiceL2StatusObject): L2Sta
   const name = status === undefined ? labels['metallb.io/service-name'] : status.serviceName
   const namespace = status === undefined ? labels['metallb.io/service-namespace'] : status.serviceNamespace
   if (!node || !name || !namespace) return undefined
-  const interfaces = status && [...new Set(status.interfaces.flatMap((one) => one.name || []))].sort()
+  const interfaces = status && [...new Set(status.interfaces.flatMap((entry) => entry.name || []))].sort()
   const lastMove = annotations[LAST_MOVE]
   return {
     service: serviceKey(namespace, name),

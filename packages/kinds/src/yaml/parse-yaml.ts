@@ -118,7 +118,7 @@ function isList(kind: unknown): boolean {
 function objectOf(node: Node, lineAt: (offset: number) => number, anchors: Map<string, Node>): ParsedObject {
   const result = plainValue(node, anchors)
   if ('broken' in result) return { line: lineAt(result.offset), value: null, broken: result.broken }
-  const misread = result.misread.map(({ offset, ...one }) => ({ line: lineAt(offset), ...one }))
+  const misread = result.misread.map(({ offset, ...details }) => ({ line: lineAt(offset), ...details }))
   return { line: lineAt(node.range?.[0] ?? 0), value: result.plain, ...(misread.length > 0 && { misread }) }
 }
 
@@ -167,9 +167,9 @@ function plainValue(node: Node, anchors: Map<string, Node>): PlainResult {
       if (name.startsWith('\u00A0')) throw new Refused(NO_BREAK_SPACE, pair.key)
       if (name === '__proto__') throw new Refused('a key named __proto__', pair.key)
       if (name === '<<' && isScalar(pair.key) && pair.key.type === 'PLAIN') {
-        for (const [its, value] of membersToMerge(pair.value, depth, repeated, key)) {
-          members.set(its, value)
-          merged.add(its)
+        for (const [mergedName, value] of membersToMerge(pair.value, depth, repeated, key)) {
+          members.set(mergedName, value)
+          merged.add(mergedName)
         }
         continue
       }

@@ -94,7 +94,7 @@ export function callerPort({ kind, name }: Caller, follower: Follower): CallerPo
       const clientConfig = { caBundle: Buffer.from(text).toString('base64') }
       const body: PlainObject = isCrd
         ? { spec: { conversion: { webhook: { clientConfig } } } }
-        : { webhooks: clients.map((one) => ({ name: one.name, clientConfig })) }
+        : { webhooks: clients.map((client) => ({ name: client.name, clientConfig })) }
       const answer = await follower.client.request({
         method: 'PATCH',
         path: `${path}/${name}`,
@@ -119,7 +119,7 @@ function conversionClient(crd: unknown): readonly CallerClient[] {
 
 function webhookClients(configuration: unknown): readonly CallerClient[] {
   const webhooks = at(configuration, 'webhooks')
-  return Array.isArray(webhooks) ? webhooks.map((one) => clientOf(textAt(one, 'name'), at(one, 'clientConfig'))) : []
+  return Array.isArray(webhooks) ? webhooks.map((webhook) => clientOf(textAt(webhook, 'name'), at(webhook, 'clientConfig'))) : []
 }
 
 function clientOf(name = '', config: unknown): CallerClient {

@@ -145,9 +145,9 @@ async function listKind<K extends ConfigKind>(kind: K, { client, namespace, with
   const unreadable: string[] = []
   const listed = await listAll(client, pathOf(kind, namespace), within)
   if (!Array.isArray(listed)) return listed
-  for (const one of listed) {
-    const item = readConfigItem(kind, one)
-    if ('invalid' in item) unreadable.push(textAt(one, 'metadata', 'name') ?? '')
+  for (const object of listed) {
+    const item = readConfigItem(kind, object)
+    if ('invalid' in item) unreadable.push(textAt(object, 'metadata', 'name') ?? '')
     else items.set(item.object.name, item)
   }
   return { items, unreadable }

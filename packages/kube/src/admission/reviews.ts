@@ -98,9 +98,9 @@ export function answerConversion(body: unknown): PlainObject | { readonly invali
   const { uid, desiredAPIVersion, objects } = request
   const converted: PlainObject[] = []
   for (const object of objects) {
-    const one = convertBgpPeer(object, desiredAPIVersion)
-    if ('invalid' in one) return answer({ result: { status: 'Failure', message: one.invalid } })
-    converted.push(one.object)
+    const conversion = convertBgpPeer(object, desiredAPIVersion)
+    if ('invalid' in conversion) return answer({ result: { status: 'Failure', message: conversion.invalid } })
+    converted.push(conversion.object)
   }
   return answer({ convertedObjects: converted, result: { status: 'Success' } })
 

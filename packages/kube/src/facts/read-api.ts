@@ -33,7 +33,7 @@ export async function readApi(options: ReadApiOptions): Promise<ReadApi> {
   const unread = troubles.filter((trouble) => trouble !== undefined)
   // BGP advertisements are useful alone; the rights may not include the other BGP kinds.
   const { kinds } = options
-  const wasRead = (kind: WatchedKind) => kinds.includes(kind) && !unread.some((one) => one.unread === kind)
+  const wasRead = (kind: WatchedKind) => kinds.includes(kind) && !unread.some((failure) => failure.unread === kind)
   if (wasRead('BGPAdvertisement')) facts.beginBgp()
   if (wasRead('ConfigurationState')) facts.beginSessions()
   return { facts, unread }

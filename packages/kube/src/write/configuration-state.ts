@@ -91,7 +91,7 @@ async function adoptObject(path: string, object: unknown, { client, owner }: Con
   const ownerReferences = await owner.references()
   const [ours] = ownerReferences
   const owners = at(object, 'metadata', 'ownerReferences')
-  if (ours === undefined || (Array.isArray(owners) && owners.some((one) => textAt(one, 'uid') === ours.uid))) return
+  if (ours === undefined || (Array.isArray(owners) && owners.some((owner) => textAt(owner, 'uid') === ours.uid))) return
   await client.request({ method: 'PATCH', path, patch: 'merge', body: { metadata: { ownerReferences } } })
 }
 

@@ -90,7 +90,7 @@ export async function openLanCluster(options: LanClusterOptions): Promise<LanClu
       if (text === undefined) throw new Error(`the cluster has no ${name}`)
       programs.write(name, change(text))
     },
-    member: ({ name }: Host) => members.find((one) => one.name === name) ?? lan.node(name),
+    member: ({ name }: Host) => members.find((member) => member.name === name) ?? lan.node(name),
     speaker(node: Host) {
       const found = speakers.get(node.name)
       if (found === undefined) throw new Error(`${node.name} has no speaker`)

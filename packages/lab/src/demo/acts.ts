@@ -194,7 +194,7 @@ export const theCableIsPulled = (
       say(
         `${successor.name} takes over (${because}): its first ARP frame is on the wire ${duration(frame.at - pulled)} after the pull.`,
       )
-      await Promise.all([meter, meter6].map((one) => one?.answeredBy(successor.name, MAX_TAKEOVER)))
+      await Promise.all([meter, meter6].map((familyMeter) => familyMeter?.answeredBy(successor.name, MAX_TAKEOVER)))
       await sleep(1_000)
       const [result, result6] = await Promise.all([meter.stop(), meter6?.stop()])
       say(`${lossIn(result)}.`)

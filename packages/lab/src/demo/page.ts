@@ -58,8 +58,8 @@ export function takeCommands(stage: DemoStage): Promise<void> {
 function performCommand(stage: DemoStage, line: string): string {
   const [, verb, name] = /^\s*(pull|plug)\s+(\S+)\s*$/.exec(line) ?? []
   if (verb === undefined) return COMMANDS
-  const node = stage.nodes.find((one) => one.name === name)
-  if (node === undefined) return `The nodes are ${stage.nodes.map((one) => one.name).join(', ')}.`
+  const node = stage.nodes.find((candidate) => candidate.name === name)
+  if (node === undefined) return `The nodes are ${stage.nodes.map((stageNode) => stageNode.name).join(', ')}.`
   if (verb === 'pull') stage.pullCable(node)
   else stage.plugCable(node)
   return `The cable of ${name} is ${verb === 'pull' ? 'out' : 'in'}.`

@@ -81,8 +81,8 @@ async function hold(): Promise<void> {
 const begun = performance.now()
 const ticking = setInterval(() => {
   for (const due = ((performance.now() - begun) * Number(rate)) / 1_000; opened < due; ) {
-    const one = once().finally(() => open.delete(one))
-    open.add(one)
+    const connection = once().finally(() => open.delete(connection))
+    open.add(connection)
   }
 }, 5)
 

@@ -70,11 +70,11 @@ export function owners(records: readonly ArpRecord[], ip: string, silence = SILE
 /** Times with two owners, also the shortest (a single foreign frame among the owner's has length 0). */
 export function conflicts(records: readonly ArpRecord[], ip: string, silence = SILENCE_MS): readonly Conflict[] {
   const held = owners(records, ip, silence) // of one machine they never overlap, so two that do are of two
-  return held.flatMap((one, i) =>
+  return held.flatMap((ownership, i) =>
     held.slice(i + 1).flatMap((other): Conflict[] => {
-      const from = Math.max(one.from, other.from)
-      const until = Math.min(one.until, other.until)
-      return from <= until ? [{ ip, macs: [one.mac, other.mac], from, until }] : []
+      const from = Math.max(ownership.from, other.from)
+      const until = Math.min(ownership.until, other.until)
+      return from <= until ? [{ ip, macs: [ownership.mac, other.mac], from, until }] : []
     }),
   )
 }
@@ -157,7 +157,7 @@ export function historyOf(records: readonly ArpRecord[], ip: string, from: numbe
   const answers = heard.filter(({ kind }) => kind === 'answer')
   const held = owners(answers, ip, LET_GO_MS)
   const answeredAround = (mac: string, at: number) =>
-    held.some((one) => one.mac === mac && one.from - LET_GO_MS <= at && at <= one.until + LET_GO_MS)
+    held.some((ownership) => ownership.mac === mac && ownership.from - LET_GO_MS <= at && at <= ownership.until + LET_GO_MS)
   return {
     ip,
     from,

@@ -140,7 +140,7 @@ export function buildLan({ prefix, nodes: count, others: names = [], lifetime, n
       'link set br0 up',
     ])
     for (const node of nodes) addHost(node, switchNs, network.pools)
-    for (const one of roleless) addHost(one, switchNs, [])
+    for (const host of roleless) addHost(host, switchNs, [])
   } catch (failure) {
     destroy()
     throw failure

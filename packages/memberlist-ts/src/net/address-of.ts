@@ -37,7 +37,7 @@ function defaultAddress(): Promise<Uint8Array | undefined> {
 function firstPrivateAddress(): Uint8Array | undefined {
   const candidates = Object.values(networkInterfaces())
     .flatMap((addresses) => addresses ?? [])
-    .filter((one) => !one.internal && one.family === 'IPv4')
-    .map((one) => parseAddress(one.address))
+    .filter((entry) => !entry.internal && entry.family === 'IPv4')
+    .map((entry) => parseAddress(entry.address))
   return candidates.find((addr) => addr !== undefined && isPrivate(addr))
 }

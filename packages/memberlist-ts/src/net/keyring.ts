@@ -64,7 +64,9 @@ export class Keyring {
   add(bytes: Uint8Array, aliases: readonly Uint8Array[] = []): void {
     if (this.#keys.length === 0) return
     for (const key of this.#keys) key.replacedAt ??= this.#clock.now()
-    const added = [bytes, ...aliases].map((one) => this.#keys.find((key) => isSame(key.bytes, one)) ?? createKey(one))
+    const added = [bytes, ...aliases].map(
+      (keyBytes) => this.#keys.find((key) => isSame(key.bytes, keyBytes)) ?? createKey(keyBytes),
+    )
     for (const key of added) {
       key.replacedAt = undefined
       key.isAlias = key !== added[0]
@@ -78,7 +80,7 @@ export class Keyring {
   }
 
   heard(address: string, bytes: Uint8Array): void {
-    const key = this.#keys.find((one) => one.bytes === bytes)
+    const key = this.#keys.find((installed) => installed.bytes === bytes)
     if (key === undefined) return
     key.heardAt = this.#clock.now()
     const { offerAt = 0 } = this.#uses.get(address) ?? {}
@@ -117,7 +119,7 @@ export class Keyring {
   }
 
   #with(key: Key): Sealing {
-    return { ...this.sealing, keys: [key, ...this.#keys.filter((one) => one !== key)].map(({ bytes }) => bytes) }
+    return { ...this.sealing, keys: [key, ...this.#keys.filter((installed) => installed !== key)].map(({ bytes }) => bytes) }
   }
 
   #forget(now: number): void {

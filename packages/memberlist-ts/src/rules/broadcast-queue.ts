@@ -58,7 +58,7 @@ export class BroadcastQueue {
       free -= next.bytes.length + overhead
       at = this.#find(tier, FIRST_OF_TIER, Number.POSITIVE_INFINITY)
     }
-    return { parts: taken.map((one) => one.bytes), finished: this.#putBack(taken, limit) }
+    return { parts: taken.map((broadcast) => broadcast.bytes), finished: this.#putBack(taken, limit) }
   }
 
   /** After the walk, so that none is taken twice into one packet. */

@@ -10,7 +10,7 @@ export function limitConnections(server: Server, max: number): void {
     open.set(socket, socket.remoteAddress)
     socket.once('close', () => open.delete(socket))
     if (open.size <= max) return
-    const bySource = Map.groupBy(open.keys(), (one) => open.get(one))
+    const bySource = Map.groupBy(open.keys(), (socket) => open.get(socket))
     const [oldest = socket] = [...bySource.values()].reduce((a, b) => (b.length > a.length ? b : a))
     open.delete(oldest)
     oldest.destroy()

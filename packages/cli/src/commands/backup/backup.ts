@@ -54,7 +54,7 @@ export async function backUp(file: string, options: BackupOptions, warn: (text: 
     const needed = passwordSecretsOf(saved)
     const all = [...saved, ...(options.secrets ? await readSecrets(client, namespace, needed) : [])]
     // `kind` comes last, as kubectl prints it. So a file that was cut off is no List, and a restore refuses it.
-    const list = { apiVersion: 'v1', items: all.map((one) => inNamespace(one, namespace)), kind: 'List' }
+    const list = { apiVersion: 'v1', items: all.map((object) => inNamespace(object, namespace)), kind: 'List' }
     const text = stringify(list, { version: '1.1', aliasDuplicateObjects: false, lineWidth: 0 })
     const formerFile = file === '-' ? null : await writeWhole(file, text, all)
     if (!all.some(isSavedClaim)) warn('Warning: the cluster has no AddressClaim, so this backup gives no Service its IP back.\n')
@@ -84,7 +84,7 @@ export async function readSaved(
 ): Promise<{ readonly saved: readonly Saved[]; readonly unknownKinds: readonly SavedKind[] }> {
   const lists: (readonly Saved[])[] = []
   const unknownKinds: SavedKind[] = []
-  for (const kind of SAVED_KINDS.filter((one) => one !== 'Secret')) {
+  for (const kind of SAVED_KINDS.filter((savedKind) => savedKind !== 'Secret')) {
     const listed = await listSaved(client, kind, namespace)
     if (!('failure' in listed)) lists.push(listed)
     else if (listed.status === 404) unknownKinds.push(kind)

@@ -55,10 +55,12 @@ export async function makeMoves(first: MovePlan, backup: Backup, cluster: Moving
   }
   if (stop.aborted && fewest > 0) return withdrawMoves(plans, backup, cluster)
   const { predictions } = simulateRestore(backup, facts, cluster)
-  const isExpected = ({ service }: AddressPrediction) => fewest > 0 && expected.some((one) => one.service === service)
+  const isExpected = ({ service }: AddressPrediction) => fewest > 0 && expected.some((other) => other.service === service)
   return {
     ...listMade(plans, cluster, facts),
-    predictions: predictions.map((one) => (isExpected(one) && one.result !== 'Has' ? { ...one, ...NOT_MOVED } : one)),
+    predictions: predictions.map((prediction) =>
+      isExpected(prediction) && prediction.result !== 'Has' ? { ...prediction, ...NOT_MOVED } : prediction,
+    ),
     interruption: null,
   }
 }
@@ -70,8 +72,8 @@ async function withdrawMoves(plans: readonly MovePlan[], backup: Backup, cluster
   await writeOrders(planWithdrawal(ordered, cluster.facts, present).orders, present, cluster)
   const facts = await cluster.readAfter(POLL_MS)
   const { withdrawn, unfinished } = planWithdrawal(ordered, cluster.facts, facts)
-  const predictions = simulateRestore(backup, facts, cluster).predictions.map((one) =>
-    withdrawn.includes(one.service) && one.result !== 'Has' ? { ...one, ...WITHDRAWN } : one,
+  const predictions = simulateRestore(backup, facts, cluster).predictions.map((prediction) =>
+    withdrawn.includes(prediction.service) && prediction.result !== 'Has' ? { ...prediction, ...WITHDRAWN } : prediction,
   )
   return { ...listMade(plans, cluster, facts), predictions, interruption: { withdrawn, unfinished } }
 }

@@ -21,12 +21,12 @@ export type Outranked = ReadonlyMap<Ip, ReadonlyMap<ServiceKey, Refusal>>
 export function noteOverrides(saved: readonly Saved[], facts: ClusterFacts, context: RestoreContext): readonly Saved[] {
   const ofNodes = findMeantNodeIps(saved, facts, context)
   const known = readReservations(saved.flatMap(({ reservation }) => reservation ?? []))
-  const names = new Map(known.map((one) => [one, findPresentNames(one.object, facts.reservations)]))
-  return saved.map((one) => {
-    if (!isSavedClaim(one)) return one
-    const listing = known.filter((reservation) => reservationHas(reservation, one.claim.address))
+  const names = new Map(known.map((reservation) => [reservation, findPresentNames(reservation.object, facts.reservations)]))
+  return saved.map((entry) => {
+    if (!isSavedClaim(entry)) return entry
+    const listing = known.filter((reservation) => reservationHas(reservation, entry.claim.address))
     const reservations = new Set(listing.flatMap((reservation) => names.get(reservation) ?? []))
-    return withOverrides(one, [...reservations, ...(ofNodes.has(one.claim.address) ? [OF_NODE] : [])])
+    return withOverrides(entry, [...reservations, ...(ofNodes.has(entry.claim.address) ? [OF_NODE] : [])])
   })
 }
 

@@ -55,13 +55,14 @@ function findCandidates(predictions: readonly AddressPrediction[], index: Addres
   const requesters = [...index.requesters].flatMap((key) => index.serviceOf(key) ?? [])
   const isRequested = ({ address }: AddressPrediction) =>
     requesters.some(
-      ({ key, request }) => request.ips.includes(address) && !byAddress.get(address)?.some((one) => one.service === key),
+      ({ key, request }) =>
+        request.ips.includes(address) && !byAddress.get(address)?.some((prediction) => prediction.service === key),
     )
   const needsMove = ({ service, address, result, remedy }: AddressPrediction) =>
     remedy !== null || (result !== 'Has' && index.claimAt(address)?.move?.to.has(service) === true)
   const byService = [...Map.groupBy(predictions, ({ service }) => service)]
-  const candidates = byService.filter(([, its]) => its.some(needsMove) && !its.some(isRequested))
-  return new Map(candidates.map(([key, its]) => [key, its.map(({ address }) => address)]))
+  const candidates = byService.filter(([, ofService]) => ofService.some(needsMove) && !ofService.some(isRequested))
+  return new Map(candidates.map(([key, ofService]) => [key, ofService.map(({ address }) => address)]))
 }
 
 function orderMoves({ claims }: Backup, returning: Returning, index: AddressIndex, now: number): readonly ClaimView[] {

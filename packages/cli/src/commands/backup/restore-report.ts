@@ -135,7 +135,7 @@ export function renderRestore(report: RestoreReport): string {
   return [
     ...(rows.length > 0 ? [table(['SERVICE', 'ADDRESS', 'RESULT', 'MEANING'], rows)] : []),
     ...describeRemedies(addresses, report),
-    ...objects.flatMap((one) => describeObject(one, dryRun)),
+    ...objects.flatMap((object) => describeObject(object, dryRun)),
     ...(secretsLeftOut.length > 0
       ? [`BGPPeers need the Secrets ${secretsLeftOut.join(', ')}, which are not in the backup.`]
       : []),

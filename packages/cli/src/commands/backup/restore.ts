@@ -81,7 +81,7 @@ export async function restoreSaved(file: readonly Saved[], target: RestoreTarget
   const announce = createAnnouncer(target)
   const intent = target.move && !dryRun ? await createAndPlan(saved, target, async () => outcome('Created')) : undefined
   if (intent !== undefined) await announce(intent.plan, intent.created)
-  const { objects, backup, plan } = await createAndPlan(saved, target, (one) => create(one, target), intent)
+  const { objects, backup, plan } = await createAndPlan(saved, target, (entry) => create(entry, target), intent)
   const mayMove = target.move && !objects.some(({ kind, result }) => result === 'Refused' && GUARDS.includes(kind))
   const made = mayMove && !dryRun ? await makeMoves(plan, backup, { ...target, announce }) : undefined
   const { moves, sideEffects, predictions } = made ?? (mayMove ? plan : offerMoves(plan, target.moveCommand))
@@ -94,7 +94,7 @@ export async function restoreSaved(file: readonly Saved[], target: RestoreTarget
     interruption: made?.interruption ?? null,
     withdrawCommand,
     moveCommand: made === undefined && moves.length > 0 ? target.moveCommand : null,
-    secretsLeftOut: passwordSecretsOf(saved).filter((name) => !saved.some((one) => idOf(one) === `Secret/${name}`)),
+    secretsLeftOut: passwordSecretsOf(saved).filter((name) => !saved.some((entry) => idOf(entry) === `Secret/${name}`)),
   }
 }
 
@@ -113,8 +113,8 @@ async function createAndPlan(
   intent?: Planned,
 ): Promise<Planned> {
   const { outcomes, outranked } = await createMissing(saved, target, createOne)
-  const objects = Array.from(outcomes, ([{ kind, name }, its]) => ({ kind, name, ...its }))
-  const created = saved.filter((one) => outcomes.get(one)?.result === 'Created')
+  const objects = Array.from(outcomes, ([{ kind, name }, outcome]) => ({ kind, name, ...outcome }))
+  const created = saved.filter((entry) => outcomes.get(entry)?.result === 'Created')
   const backup = { claims: saved.flatMap(({ claim }) => claim ?? []), outranked }
   const isForeseen = intent !== undefined && (target.stop.aborted || isDeepStrictEqual(created, intent.created))
   const plan = isForeseen ? intent.plan : planMoves(backup, factsAfter(target.facts, created, target.now), target)
@@ -141,17 +141,17 @@ function offerMoves(
   command: string,
 ): Pick<MovePlan, 'moves' | 'sideEffects' | 'predictions'> {
   const remedy = `run ${command}`
-  const offered = without.map((one, i) => {
-    const after = predictions[i] ?? one
-    if (one.remedy === null) return one
-    return after.remedy === null ? { ...one, remedy } : after
+  const offered = without.map((prediction, i) => {
+    const after = predictions[i] ?? prediction
+    if (prediction.remedy === null) return prediction
+    return after.remedy === null ? { ...prediction, remedy } : after
   })
-  const helps = offered.some((one) => one.remedy === remedy)
+  const helps = offered.some((prediction) => prediction.remedy === remedy)
   return helps ? { predictions: offered, moves, sideEffects } : { predictions: offered, moves: [], sideEffects: [] }
 }
 
 type Outcome = Omit<RestoredObject, 'kind' | 'name'>
-type Create = (one: Saved) => Promise<Outcome>
+type Create = (entry: Saved) => Promise<Outcome>
 
 const outcome = (result: Outcome['result'], message: string | null = null): Outcome => ({ result, message, warnings: [] })
 
@@ -161,22 +161,22 @@ async function createMissing(
   createOne: Create,
 ): Promise<{ readonly outcomes: ReadonlyMap<Saved, Outcome>; readonly outranked: Outranked }> {
   const { client, facts, namespace } = target
-  const present = new Map((await readSaved(client, namespace)).saved.map((one) => [idOf(one), one]))
+  const present = new Map((await readSaved(client, namespace)).saved.map((entry) => [idOf(entry), entry]))
   const outcomes = new Map<Saved, Outcome>()
-  const thoseWith = (result: Outcome['result']) => saved.filter((one) => outcomes.get(one)?.result === result)
+  const thoseWith = (result: Outcome['result']) => saved.filter((entry) => outcomes.get(entry)?.result === result)
   const findHarmfulOf = (kind: Saved['kind']) => {
-    const missing = saved.filter((one) => one.kind === kind && !present.has(idOf(one)))
+    const missing = saved.filter((entry) => entry.kind === kind && !present.has(idOf(entry)))
     return findHarmful(missing, withSaved(facts.config, [...present.values(), ...thoseWith('Created')]), facts)
   }
   const harmfulPools = findHarmfulOf('IPAddressPool')
   const withoutPool = Array.from(harmfulPools.keys(), ({ name }) => exclusionNameOf(name))
   const lacksPool = ({ name, reservation }: Saved) => reservation?.netbox !== undefined && withoutPool.includes(name)
-  const coming = saved.filter((one) => !present.has(idOf(one)) && !harmfulPools.has(one) && !lacksPool(one))
+  const coming = saved.filter((entry) => !present.has(idOf(entry)) && !harmfulPools.has(entry) && !lacksPool(entry))
   const outranked = findOutranked(saved, factsAfter(facts, coming, target.now), target)
   const shownBy = new Map(facts.services.values().flatMap((view) => view.ips.map((ip) => [ip, view] as const)))
-  const restoreOne = async (one: Saved, harm: string | undefined): Promise<Outcome> => {
-    const { kind, claim, object } = one
-    const there = present.get(idOf(one))
+  const restoreOne = async (entry: Saved, harm: string | undefined): Promise<Outcome> => {
+    const { kind, claim, object } = entry
+    const there = present.get(idOf(entry))
     if (there !== undefined)
       return outcome(claim !== undefined || isDeepStrictEqual(there.object.spec, object.spec) ? 'Exists' : 'Differs')
     if (harm !== undefined) return outcome('LeftOut', `it would make the configuration invalid: ${harm}`)
@@ -184,16 +184,20 @@ async function createMissing(
     const refusals = claim?.holders.map(({ service }) => outranked.get(claim.address)?.get(service)) ?? []
     if (refusals[0] !== undefined && !refusals.includes(undefined))
       return outcome('LeftOut', describeOutranking(refusals[0]).message)
-    if (lacksPool(one)) return outcome('Skipped', 'its pool is left out')
+    if (lacksPool(entry)) return outcome('Skipped', 'its pool is left out')
     if (kind === 'IPAddressPool' && thoseWith('Refused').some((refused) => GUARDS.includes(refused.kind)))
       return outcome('Skipped', 'pools are created only after all claims and reservations')
-    return createOne(one)
+    return createOne(entry)
   }
   for (const kind of SAVED_KINDS) {
-    const those = saved.filter((one) => one.kind === kind)
+    const those = saved.filter((entry) => entry.kind === kind)
     const harmful = findHarmfulOf(kind)
-    const done = await mapInBatches(those, async (one) => [one, await restoreOne(one, harmful.get(one))] as const, target.stop)
-    for (const [one, its] of done) outcomes.set(one, its)
+    const done = await mapInBatches(
+      those,
+      async (entry) => [entry, await restoreOne(entry, harmful.get(entry))] as const,
+      target.stop,
+    )
+    for (const [entry, outcome] of done) outcomes.set(entry, outcome)
   }
   return { outcomes, outranked }
 }
@@ -217,7 +221,7 @@ async function create(saved: Saved, { client, namespace, dryRun }: RestoreTarget
 }
 
 function namesSecret(peer: unknown, secret: PlainObject): boolean {
-  const namespaces = new Set([peer, secret].flatMap((one) => textAt(one, 'metadata', 'namespace') ?? []))
+  const namespaces = new Set([peer, secret].flatMap((manifest) => textAt(manifest, 'metadata', 'namespace') ?? []))
   return namespaces.size <= 1 && textAt(peer, 'spec', 'passwordSecret', 'name') === textAt(secret, 'metadata', 'name')
 }
 
@@ -235,11 +239,11 @@ async function readBackupFile(path: string): Promise<{ readonly saved: readonly 
     const isCutOff = !isPlainObject(object) || typeof object.kind !== 'string' || ('items' in object && !('metadata' in object))
     if (isCutOff) throw refuse('it is cut off, or has something that is no Kubernetes object')
     const kind = isForeignSecret(object) ? undefined : savedKindOf(object)
-    const one = kind && asSaved(kind, object)
+    const entry = kind && asSaved(kind, object)
     const home = object.kind === 'Secret' && textAt(object, 'metadata', 'namespace')
     if (kind === undefined) ignored.push(`${object.kind}/${textAt(object, 'metadata', 'name')}${home ? ` in ${home}` : ''}`)
-    else if (one !== undefined && 'invalid' in one) throw refuse(one.invalid)
-    else if (one !== undefined) saved.push(one)
+    else if (entry !== undefined && 'invalid' in entry) throw refuse(entry.invalid)
+    else if (entry !== undefined) saved.push(entry)
   }
   if (saved.length === 0) throw refuse('it has no object of Clarion')
   return { saved, ignored }

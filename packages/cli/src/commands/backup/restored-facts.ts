@@ -52,11 +52,11 @@ export function findHarmful(
   const harmful = new Map<Saved, string>()
   if (findNewFault(withSaved(config, missing)) === undefined) return harmful
   let accepted = config
-  for (const one of missing) {
-    const tried = withSaved(accepted, [one])
+  for (const entry of missing) {
+    const tried = withSaved(accepted, [entry])
     const fault = findNewFault(tried)
     if (fault === undefined) accepted = tried
-    else harmful.set(one, fault.message)
+    else harmful.set(entry, fault.message)
   }
   return harmful
 }

@@ -159,7 +159,7 @@ export function readPools<T>(schema: z.ZodType<T>, object: unknown, read: (data:
       why: 'FieldUnknown',
       message: `unknown fields are left out, so autoAssign is false until you change it: ${names.join(', ')}. If they restrict the pool, add a serviceAllocation, because Services can still request it`,
     },
-    ...read(rest.data).map((one) => ('addresses' in one ? { ...one, autoAssign: false } : one)),
+    ...read(rest.data).map((item) => ('addresses' in item ? { ...item, autoAssign: false } : item)),
   ]
 }
 

@@ -65,7 +65,7 @@ const idOf = ({ kind, name }: Draft): string => `${kind}/${name}`
 
 function readObject(value: unknown, others: ObjectsOfKind): readonly Read[] {
   const [apiVersion = '', kind = ''] = [textAt(value, 'apiVersion'), textAt(value, 'kind')]
-  const read = READERS.find(([its, versions]) => its === kind && versions.includes(apiVersion))?.[2](value, others)
+  const read = READERS.find(([readerKind, versions]) => readerKind === kind && versions.includes(apiVersion))?.[2](value, others)
   if (read !== undefined) return [read].flat()
   const type = `${apiVersion} ${kind}`
   return THEIRS.test(type) ? [{ why: 'KindWithoutEquivalent', message: `${type} is not converted` }] : []
@@ -121,7 +121,7 @@ function completeDraft({ kind, name, annotations, spec }: Draft, namespace: stri
 
 /** Returns the faults that the API server and the controller would find in the result. */
 function faultsOf(converted: readonly Converted[], namespace: string): readonly ConversionRefusal[] {
-  const objects = converted.map((one) => ({ line: 1, value: JSON.parse(JSON.stringify(one)) }))
+  const objects = converted.map((object) => ({ line: 1, value: JSON.parse(JSON.stringify(object)) }))
   const facts = factsOf({ files: new Map([['', { objects }]]), unread: [] }, { namespace })
   const read = readConfig(facts.config)
   const invalid = facts.faults.map(({ message }) => ({ object: 'the result', message }))
@@ -141,5 +141,5 @@ export const listRemarks = ({ refusals, notes }: Conversion): readonly string[] 
 /** YAML that can be applied; refusals and notes stand before it, as comments. */
 export function renderConversion(conversion: Conversion): string {
   const comments = listRemarks(conversion).map((line) => `# ${line}`)
-  return [...comments, ...conversion.objects.map((one) => `---\n${stringify(one, FOR_KUBECTL)}`)].join('')
+  return [...comments, ...conversion.objects.map((object) => `---\n${stringify(object, FOR_KUBECTL)}`)].join('')
 }

@@ -74,12 +74,12 @@ interface Session {
 }
 
 function sessionsOf({ metadata, spec }: z.output<typeof clusterConfig>, others: ObjectsOfKind): readonly (Session | Refused)[] {
-  const configs = others('CiliumBGPPeerConfig').flatMap((one) => peerConfig.safeParse(one).data ?? [])
+  const configs = others('CiliumBGPPeerConfig').flatMap((object) => peerConfig.safeParse(object).data ?? [])
   return spec.bgpInstances.flatMap(({ name: instance, localASN: myASN, peers }) =>
     peers.map(({ name, peerAddress, peerASN, peerConfigRef: ref }): Session | Refused => {
       if (!peerAddress || !peerASN)
         return { why: 'FieldWithoutEquivalent', message: `peer ${name} discovers its address or its AS number` }
-      const settings = ref ? configs.find((one) => one.metadata.name === ref.name)?.spec : peerSettings.parse({})
+      const settings = ref ? configs.find((config) => config.metadata.name === ref.name)?.spec : peerSettings.parse({})
       if (!settings)
         return { why: 'ReferenceMissing', message: `peer ${name} needs CiliumBGPPeerConfig/${ref?.name}, which was not read` }
       const path = spec.bgpInstances.length > 1 ? [metadata.name, instance, name] : [metadata.name, name]
@@ -136,14 +136,14 @@ export function readCiliumAdvertisement(object: unknown, others: ObjectsOfKind):
   if (error) return [unreadable(error)]
   const { name, labels } = data.metadata
   const peers = others('CiliumBGPClusterConfig')
-    .flatMap((one) => clusterConfig.safeParse(one).data ?? [])
+    .flatMap((object) => clusterConfig.safeParse(object).data ?? [])
     .flatMap((config) => sessionsOf(config, others))
     .flatMap((session) => ('why' in session || !selects(session, labels) ? [] : session.name))
   // A BGPAdvertisement that names no peer would be for all of them.
   if (peers.length === 0) return [{ why: 'ReferenceMissing', message: 'no converted peer selects it' }]
-  return data.spec.advertisements.flatMap((one, i) =>
-    (one.service?.addresses ?? [one.advertisementType]).map((type): Read => {
-      if (type === 'LoadBalancerIP') return draftAdvertisement(one, i === 0 ? name : `${name}-${i + 1}`, peers)
+  return data.spec.advertisements.flatMap((advertisement, i) =>
+    (advertisement.service?.addresses ?? [advertisement.advertisementType]).map((type): Read => {
+      if (type === 'LoadBalancerIP') return draftAdvertisement(advertisement, i === 0 ? name : `${name}-${i + 1}`, peers)
       return { why: 'OtherRoutes', message: `${type}: Clarion announces only the addresses of load balancers` }
     }),
   )
@@ -169,9 +169,11 @@ function draftAdvertisement({ service, selector, attributes }: Entry, name: stri
     aggregationLengthV6: service?.aggregationLengthIPv6,
     localPref: localPreference,
     communities: communities && [
-      ...communities.standard.map((one) => (/^\d+$/.test(one) ? `${Number(one) >>> 16}:${Number(one) & 0xffff}` : one)),
-      ...communities.wellKnown.map((one) => WELL_KNOWN.get(one) ?? one),
-      ...communities.large.map((one) => `large:${one}`),
+      ...communities.standard.map((community) =>
+        /^\d+$/.test(community) ? `${Number(community) >>> 16}:${Number(community) & 0xffff}` : community,
+      ),
+      ...communities.wellKnown.map((community) => WELL_KNOWN.get(community) ?? community),
+      ...communities.large.map((community) => `large:${community}`),
     ],
   }
   return { kind: 'BGPAdvertisement', name, spec }

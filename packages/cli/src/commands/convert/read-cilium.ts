@@ -33,7 +33,7 @@ export const readCiliumPool = (object: unknown, others: ObjectsOfKind): readonly
   readPools(pool, object, (data) => convertPool(data, others))
 
 function convertPool({ metadata, spec }: z.output<typeof pool>, others: ObjectsOfKind): readonly Read[] {
-  const addresses = [...spec.blocks, ...spec.cidrs].map((one) => rangeOf(one, spec.allowFirstLastIPs === 'Yes'))
+  const addresses = [...spec.blocks, ...spec.cidrs].map((block) => rangeOf(block, spec.allowFirstLastIPs === 'Yes'))
   if (addresses.length === 0) return [{ why: 'NoAddresses', message: 'it has no blocks' }]
   const selector = spec.serviceSelector
   const missing = listMadeUpKeys(selector ?? {}).filter((key) => key !== NAMESPACE)
@@ -81,7 +81,7 @@ function allocationOf(
   const ofNamespace = [
     ...(namespace === undefined ? [] : [{ operator: 'In', values: [namespace] }]),
     ...matchExpressions.filter(({ key }) => key === NAMESPACE),
-  ].map((one) => ({ ...one, key: 'kubernetes.io/metadata.name' }))
+  ].map((expression) => ({ ...expression, key: 'kubernetes.io/metadata.name' }))
   const [first, ...more] = ofNamespace
   const isList = first?.operator === 'In' && more.length === 0
   return {
@@ -132,14 +132,14 @@ export function readCiliumPolicy(object: unknown): Read | readonly Read[] {
 /** Cilium reads each entry as a regular expression. `eth0`, `^bond0\.10$` and `^(eth0|eth1)$` are meant as names. */
 function namesIn(pattern: string): readonly string[] | undefined {
   const alternatives = pattern.replace(/^\^?\((.*)\)\$?$/, '$1').split('|')
-  const names = alternatives.map((one) => one.replace(/^\^|\$$/g, '').replaceAll('\\.', '.'))
-  return names.every((one) => /^[\w-]+(\.\d+)*$/.test(one)) ? names : undefined
+  const names = alternatives.map((alternative) => alternative.replace(/^\^|\$$/g, '').replaceAll('\\.', '.'))
+  return names.every((name) => /^[\w-]+(\.\d+)*$/.test(name)) ? names : undefined
 }
 
 /** Whether a pattern seems meant to match longer names too, as `^eno` matches eno1. A plain name does not. */
 function isOpenEnded(pattern: string): boolean {
   const isPlainName = !/[\^$|(]/.test(pattern)
-  const isAnchored = /^\^\(.*\)\$$/.test(pattern) || pattern.split('|').every((one) => /^\^.*\$$/.test(one))
+  const isAnchored = /^\^\(.*\)\$$/.test(pattern) || pattern.split('|').every((alternative) => /^\^.*\$$/.test(alternative))
   return !isPlainName && !isAnchored
 }
 

@@ -51,7 +51,8 @@ function poolOf(
   data: Readonly<Record<string, string>>,
 ): PoolRead | readonly PoolRead[] {
   const text = data[key] ?? ''
-  const before = type === 'range' ? [`cidr-${namespace}`, 'cidr-global'].find((one) => data[one] !== undefined) : undefined
+  const before =
+    type === 'range' ? [`cidr-${namespace}`, 'cidr-global'].find((cidrKey) => data[cidrKey] !== undefined) : undefined
   if (before !== undefined) return { why: 'NoAddresses', message: `${key}: kube-vip reads ${before} in its place` }
   const all = text.split(/\s*[,\n]\s*/).filter((part) => part !== '')
   if (all.length === 0) return { why: 'NoAddresses', message: `${key}: it is empty` }

@@ -119,21 +119,21 @@ export function readConfigMap(object: unknown): readonly Read[] | undefined {
   return [
     ...(aliases.length > 0 ? [{ kind: 'Community', name: 'communities', spec: { communities: aliases } } as const] : []),
     ...data['bfd-profiles'].map(readBfdProfile),
-    ...data.peers.flatMap((one, i) => readPeer(one, `peer${i + 1}`)),
+    ...data.peers.flatMap((peerEntry, i) => readPeer(peerEntry, `peer${i + 1}`)),
     ...data['address-pools'].flatMap(readPool),
   ]
 }
 
 function readPool(value: unknown, index: number): readonly Read[] {
-  const read = readPools(pool, value, (one) =>
+  const read = readPools(pool, value, (addressPool) =>
     poolOf({
-      ...one,
-      autoAssign: one['auto-assign'],
-      avoidBuggyIPs: one['avoid-buggy-ips'],
-      bgpAdvertisements: one['bgp-advertisements'],
+      ...addressPool,
+      autoAssign: addressPool['auto-assign'],
+      avoidBuggyIPs: addressPool['avoid-buggy-ips'],
+      bgpAdvertisements: addressPool['bgp-advertisements'],
     }),
   )
-  return read.map((one) => ('why' in one ? locate(one, `address-pools.${index}`) : one))
+  return read.map((item) => ('why' in item ? locate(item, `address-pools.${index}`) : item))
 }
 
 function readBfdProfile(value: unknown, index: number): Read {

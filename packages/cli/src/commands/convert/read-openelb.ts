@@ -77,7 +77,7 @@ function convertEip({ metadata: { name, annotations }, spec }: Eip, others: Obje
 
 /** The lowest number wins in both programs. But an IPAddressPool with 0 comes last, so all numbers rise until the lowest is 1. */
 function convertPriority(priority: number, others: ObjectsOfKind): number | undefined {
-  const all = others('Eip').map((one) => Number(at(one, 'spec', 'priority')) || 0)
+  const all = others('Eip').map((object) => Number(at(object, 'spec', 'priority')) || 0)
   return all.some(Boolean) ? priority + 1 - Math.min(1, ...all) : undefined
 }
 
@@ -147,7 +147,7 @@ export function readBgpConf(object: unknown): readonly Read[] {
 export function readBgpPeer(object: unknown, others: ObjectsOfKind): Read | readonly Read[] {
   const { data, error } = bgpPeer.safeParse(object)
   if (error) return unreadable(error)
-  const [own] = others('BgpConf').flatMap((one) => bgpConf.safeParse(one).data?.spec ?? [])
+  const [own] = others('BgpConf').flatMap((object) => bgpConf.safeParse(object).data?.spec ?? [])
   if (own === undefined) return { why: 'ReferenceMissing', message: 'its AS number is in BgpConf/default, which was not read' }
   const { name } = data.metadata
   const { conf, timers, transport, afiSafis, ebgpMultihop, gracefulRestart, nodeSelector } = data.spec
@@ -176,7 +176,7 @@ export function readBgpPeer(object: unknown, others: ObjectsOfKind): Read | read
       ...ofRestart,
       ...ofMultihop,
       ...ofTimers,
-      mpGracefulRestart: afiSafis.map((one) => one.mpGracefulRestart),
+      mpGracefulRestart: afiSafis.map((afiSafi) => afiSafi.mpGracefulRestart),
     }),
     { note: `the router of BGPPeer/${name} must accept a session from each selected node, which has its own router ID` },
     ...(transport?.passiveMode ? [LISTENS] : []),

@@ -18,7 +18,11 @@ const DEFAULT_GROUP = 'default'
 
 const text = z.string().default('')
 const flag = z.boolean().optional()
-const range = z.strictObject({ pool: text, subnet: text, aggregation: text.transform((one) => (one === 'default' ? '' : one)) })
+const range = z.strictObject({
+  pool: text,
+  subnet: text,
+  aggregation: text.transform((aggregation) => (aggregation === 'default' ? '' : aggregation)),
+})
 type Range = z.output<typeof range>
 
 /** Before dual stack, the fields of the only range stood in the group itself. */
@@ -34,8 +38,8 @@ const ranges = range
   })
   .transform((group) => ({
     ...group,
-    all: [group, group.v4pool, group.v6pool, ...group.v4pools, ...group.v6pools].flatMap((one): Range[] =>
-      one?.pool ? [one] : [],
+    all: [group, group.v4pool, group.v6pool, ...group.v4pools, ...group.v6pools].flatMap((candidate): Range[] =>
+      candidate?.pool ? [candidate] : [],
     ),
   }))
   .optional()
@@ -102,7 +106,7 @@ function convertGroup(group: ServiceGroup, others: ObjectsOfKind): readonly Read
 
 /** A Service that names no group gets the only one of its namespace, or else the marked one. */
 function listDefaultNamespaces({ spec }: ServiceGroup, others: ObjectsOfKind): readonly string[] {
-  const served = others('ServiceGroup').flatMap((one) => at(one, 'spec', 'namespaces'))
+  const served = others('ServiceGroup').flatMap((object) => at(object, 'spec', 'namespaces'))
   return spec.namespaces.filter((name) => spec.namespaceDefault === true || served.indexOf(name) === served.lastIndexOf(name))
 }
 
@@ -127,7 +131,7 @@ function announcePool(
 /** Returns undefined if the nodes or the subnets are not known. */
 function isApartFromNodes(all: readonly Range[], nodes: readonly unknown[]): boolean | undefined {
   const ips = nodes
-    .flatMap((one) => node.safeParse(one).data?.status.addresses ?? [])
+    .flatMap((object) => node.safeParse(object).data?.status.addresses ?? [])
     .flatMap(({ address }) => parseIp(address) ?? [])
   const subnets = all.flatMap(({ subnet }) => parseCidr(subnet) ?? [])
   if (ips.length === 0 || subnets.length === 0) return undefined
@@ -136,11 +140,11 @@ function isApartFromNodes(all: readonly Range[], nodes: readonly unknown[]): boo
 
 /** Returns the length of the routes of a family, or null if they differ or are wider than the pool, which no BGPAdvertisement allows. */
 function aggregationOf(all: readonly Range[], family: Family): number | null | undefined {
-  const its = all.filter(({ pool }) => cidrsOf(pool)[0]?.family === family)
-  const lengths = new Set(its.map(({ aggregation, subnet }) => Number((aggregation || subnet).split('/').at(-1))))
+  const ofFamily = all.filter(({ pool }) => cidrsOf(pool)[0]?.family === family)
+  const lengths = new Set(ofFamily.map(({ aggregation, subnet }) => Number((aggregation || subnet).split('/').at(-1))))
   const [length] = lengths
   if (length === undefined) return undefined
-  return lengths.size === 1 && its.every(({ pool }) => cidrsOf(pool).some((cidr) => cidr.length <= length)) ? length : null
+  return lengths.size === 1 && ofFamily.every(({ pool }) => cidrsOf(pool).some((cidr) => cidr.length <= length)) ? length : null
 }
 
 function cidrsOf(entry: string): readonly Cidr[] {

@@ -40,7 +40,7 @@ export async function collect(
   const files = new Map<string, string>()
   const missing: string[] = []
   const leftOut: string[] = []
-  const request = (one: ApiRequest) => client.request({ ...one, within: () => WITHIN })
+  const request = (apiRequest: ApiRequest) => client.request({ ...apiRequest, within: () => WITHIN })
   const keep = (file: string, value: unknown) => {
     const text = typeof value === 'string' ? redactText(value) : `${JSON.stringify(redact(value), undefined, 1)}\n`
     if (text.length > LARGEST_FILE) leftOut.push(`${file}: everything after ${LARGEST_FILE / 2 ** 20} MiB`)
@@ -89,19 +89,19 @@ export async function collect(
   if (!version.ok) throw new CommandRefused(`The cluster cannot be read: ${redactText(version.message)}.`)
   keep('version.json', version.body)
   const inside = `namespaces/${namespace}`
-  const runsClarion = (one: PlainObject) => findRole(at(one, 'spec', 'template') ?? one) !== undefined
-  const hasOurClass = (one: PlainObject) => at(one, 'spec', 'loadBalancerClass') === lbClass
+  const runsClarion = (workload: PlainObject) => findRole(at(workload, 'spec', 'template') ?? workload) !== undefined
+  const hasOurClass = (service: PlainObject) => at(service, 'spec', 'loadBalancerClass') === lbClass
   const [services, pods, ...others] = await Promise.all([
     keepList('/api/v1/services', hasOurClass, 'services', 'spec.type=LoadBalancer'),
     keepList(`/api/v1/${inside}/pods`, runsClarion),
     ...['deployments', 'daemonsets'].map((plural) => keepList(`/apis/apps/v1/${inside}/${plural}`, runsClarion)),
-    keepList(`/apis/coordination.k8s.io/v1/${inside}/leases`, (one) => nameOf(one).startsWith('clarion-')),
+    keepList(`/apis/coordination.k8s.io/v1/${inside}/leases`, (lease) => nameOf(lease).startsWith('clarion-')),
   ])
-  const names = new Set([...pods, ...others.flat()].map((one) => nameOf(one).replace(GENERATED_SUFFIX, '')))
+  const names = new Set([...pods, ...others.flat()].map((object) => nameOf(object).replace(GENERATED_SUFFIX, '')))
   const isAboutClarion = ({ involvedObject: about }: PlainObject) =>
     /^(metallb\.io|clarion\.dev)\//.test(String(at(about, 'apiVersion'))) ||
     names.has(String(at(about, 'name')).replace(GENERATED_SUFFIX, ''))
-  const uids = new Set(services.map((one) => at(one, 'metadata', 'uid')))
+  const uids = new Set(services.map((service) => at(service, 'metadata', 'uid')))
   const isAboutService = (event: PlainObject) => uids.has(at(event, 'involvedObject', 'uid'))
   const ranked = pods.toSorted((a, b) => rankPod(a) - rankPod(b))
   if (ranked.length > MAX_PODS) leftOut.push(`the logs and states of ${ranked.slice(MAX_PODS).map(nameOf).join(', ')}`)

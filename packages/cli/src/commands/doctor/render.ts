@@ -21,15 +21,15 @@ const isFault = ({ level, cause }: FindingLine): boolean => level === 'problem' 
 
 /** Every fault is shown. Notes, and then the main checks that have passed, get the rest of the screen. */
 function shorten(findings: readonly FindingLine[], countLines: (finding: FindingLine) => number): readonly FindingLine[] {
-  const notes = findings.filter((one) => !isFault(one) && !isHarmless(one))
-  const harmless = MAIN_CHECKS.flatMap((main) => findings.filter((one) => one.check === main && isHarmless(one)))
+  const notes = findings.filter((finding) => !isFault(finding) && !isHarmless(finding))
+  const harmless = MAIN_CHECKS.flatMap((main) => findings.filter((finding) => finding.check === main && isHarmless(finding)))
   const shown = new Set(findings.filter(isFault))
-  let lines = shown.values().reduce((sum, one) => sum + countLines(one), 0)
-  for (const one of [...notes, ...harmless.slice(0, MAX_HARMLESS_LINES)]) {
-    lines += countLines(one)
-    if (lines <= MAX_LINES) shown.add(one)
+  let lines = shown.values().reduce((sum, finding) => sum + countLines(finding), 0)
+  for (const finding of [...notes, ...harmless.slice(0, MAX_HARMLESS_LINES)]) {
+    lines += countLines(finding)
+    if (lines <= MAX_LINES) shown.add(finding)
   }
-  return findings.filter((one) => shown.has(one))
+  return findings.filter((finding) => shown.has(finding))
 }
 
 function renderFinding({ check, level, message, remedy, cause }: FindingLine, paint: Paint): readonly string[] {
@@ -49,11 +49,11 @@ function renderFinding({ check, level, message, remedy, cause }: FindingLine, pa
 
 export function renderFindings(examination: Examination, isWide: boolean, paint: Paint): string {
   const { findings } = examination
-  const shown = isWide ? findings : shorten(findings, (one) => renderFinding(one, paint).length)
-  const hidden = findings.filter((one) => !shown.includes(one))
+  const shown = isWide ? findings : shorten(findings, (finding) => renderFinding(finding, paint).length)
+  const hidden = findings.filter((finding) => !shown.includes(finding))
   const more = `-o wide shows ${countOf(hidden.length, 'more finding')}.`
   return [
-    ...shown.flatMap((one) => renderFinding(one, paint)),
+    ...shown.flatMap((finding) => renderFinding(finding, paint)),
     ...(hidden.length === 0 ? [] : [paint.dim(more)]),
     '',
     ...wrapWords(sumUp(examination, isWide), paint.columns ?? Infinity),
@@ -65,7 +65,7 @@ function sumUp({ verdict, announced, connections }: Examination, isWide: boolean
   const { checks, services } = verdict.untested
   const { unproven = [] } = verdict
   const limits = isWide ? unproven : unproven.slice(0, MAX_UNPROVEN)
-  const failed = connections.filter((one) => one.verdict.outcome === 'Fails').map(({ service }) => service)
+  const failed = connections.filter((connection) => connection.verdict.outcome === 'Fails').map(({ service }) => service)
   return [
     verdict.message,
     ...(connections.length === 0 ? [] : [countConnections(connections, announced)]),

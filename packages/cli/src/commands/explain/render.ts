@@ -79,7 +79,7 @@ function renderDecision(
   }
   return [
     `  ${said[decision] ?? 'is not handled by Clarion'}\n`,
-    ...[refusal, lost].flatMap((one) => (one === null ? [] : renderReason(one, paint))),
+    ...[refusal, lost].flatMap((reason) => (reason === null ? [] : renderReason(reason, paint))),
     additional === null ? '' : renderReason(additional, paint, 'no second address, '),
     pools.length === 0
       ? ''
@@ -125,11 +125,11 @@ function renderAnnouncement(part: AnnouncementPart, paint: Paint): string {
       ? ''
       : table(
           ['RANK', 'NODE', 'STATE', 'FIX'],
-          candidates.map((one) => [
-            String(one.rank ?? '-'),
-            one.node,
-            describeStanding(one, part),
-            (needsFix(one, part) && one.remedy) || '-',
+          candidates.map((candidate) => [
+            String(candidate.rank ?? '-'),
+            candidate.node,
+            describeStanding(candidate, part),
+            (needsFix(candidate, part) && candidate.remedy) || '-',
           ]),
           '  ',
         ),

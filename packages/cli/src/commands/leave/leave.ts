@@ -35,7 +35,7 @@ export async function leaveCluster(connection: ClusterConnection, options: Leave
   const removals = new Map<string, () => Promise<Outcome>>()
   for (const view of services) removals.set(`Service ${view.key}`, () => cleanService(client, view))
   for (const claim of claims) removals.set(`AddressClaim of ${claim.address}`, () => dropClaim(client, claim))
-  if (!others.some((one) => one.namespace === namespace)) {
+  if (!others.some((other) => other.namespace === namespace)) {
     removals.set('the kept configuration', () => dropKeptConfig(client, namespace))
     removals.set('the ServiceBGPStatus objects', () => dropBgpStatuses(client, namespace))
   }
@@ -56,14 +56,14 @@ async function chooseInstallation(
   const leases = await listLeases(client, force)
   const views = [...facts.services.values()]
   // When the pods are gone, the name of their Lease still tells the class.
-  const [only, second] = leases.filter((one) => one.namespace === namespace)
+  const [only, second] = leases.filter((lease) => lease.namespace === namespace)
   const byLease = second ? undefined : views.find((view) => leaseName(view.loadBalancerClass ?? '') === only?.lease)
   const isClassKnown = options.given.has('lbClass') || Boolean(installation?.programs.length)
   const lbClass = isClassKnown ? options.lbClass : byLease?.loadBalancerClass
   const ourLease = leaseName(lbClass ?? '')
-  const isOther = (one: Controller) => one.namespace !== namespace || one.lease !== ourLease
+  const isOther = (controller: Controller) => controller.namespace !== namespace || controller.lease !== ourLease
   const leaders = await findLeaders(client, force ? leases.filter(isOther) : leases)
-  const own = force ? undefined : leaders.find((one) => !isOther(one))
+  const own = force ? undefined : leaders.find((leader) => !isOther(leader))
   if (own)
     throw new CommandRefused(
       `The controller ${own.pod} leads, and would write everything again. Scale it to 0 first, or add --force.`,

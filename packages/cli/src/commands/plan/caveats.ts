@@ -57,10 +57,12 @@ export function warnOfOtherNamespaces(faults: ClusterFacts['faults'], assumed = 
 
 /** The webhook compares each pool with those that exist at that moment, and kubectl applies manifests in their order. */
 export function warnOfPoolOrder(objects: readonly unknown[], before: ConfigObjects, after: ConfigObjects): readonly string[] {
-  const names = objects.filter((one) => textAt(one, 'kind') === 'IPAddressPool').map((one) => textAt(one, 'metadata', 'name'))
+  const names = objects
+    .filter((object) => textAt(object, 'kind') === 'IPAddressPool')
+    .map((object) => textAt(object, 'metadata', 'name'))
   const applied = new Map(before.pools.map((pool) => [pool.name, pool]))
   const warnings: string[] = []
-  for (const pool of names.flatMap((name) => after.pools.filter((one) => one.name === name))) {
+  for (const pool of names.flatMap((name) => after.pools.filter((candidate) => candidate.name === name))) {
     if (applied.get(pool.name)?.spec.addresses.join() === pool.spec.addresses.join()) continue
     const [fault] = validatePool(pool, { pools: [...applied.values()], l2Advertisements: [], bgp: undefined }).faults
     if (fault === undefined) applied.set(pool.name, pool)

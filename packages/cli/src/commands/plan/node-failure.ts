@@ -48,12 +48,12 @@ const isLong = ({ seconds }: NodeFailure): boolean => seconds > ACCEPTED_SECONDS
 function renderNodeFailures(failures: readonly NodeFailure[], notes: readonly string[], paint: Paint): string {
   if (failures.length === 0) return 'No Service of type LoadBalancer belongs to this installation.'
   const remedies = [...new Set(failures.flatMap(({ remedy }) => remedy ?? []))]
-  const rows = failures.map((one) => [
-    one.service,
-    one.node ?? '-',
-    isLong(one) ? paint.bad(describeOutage(one)) : describeOutage(one),
-    one.why,
-    one.remedy === null ? '-' : `${remedies.indexOf(one.remedy) + 1}`,
+  const rows = failures.map((failure) => [
+    failure.service,
+    failure.node ?? '-',
+    isLong(failure) ? paint.bad(describeOutage(failure)) : describeOutage(failure),
+    failure.why,
+    failure.remedy === null ? '-' : `${remedies.indexOf(failure.remedy) + 1}`,
   ])
   return [
     table(['SERVICE', 'DEAD NODE', 'CLIENTS SEE', 'WHY', 'FIX'], rows),

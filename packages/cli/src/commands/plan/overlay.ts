@@ -39,7 +39,7 @@ export function overlay(
     namespaces: namespacesTogether(cluster, folder),
     reservations: new Map([
       ...cluster.reservations,
-      ...[...folder.reservations.values()].map((one) => reserved(cluster, one, newest)),
+      ...[...folder.reservations.values()].map((reservation) => reserved(cluster, reservation, newest)),
     ]),
     quotas: new Map([...cluster.quotas, ...folder.quotas]),
     config: prune && folder.faults.length === 0 ? folder.config : together(cluster.config, folder.config),
@@ -96,9 +96,12 @@ function byName<T extends { readonly name: string; readonly created?: number | u
   below: readonly T[],
   above: readonly T[],
 ): readonly T[] {
-  const there = new Map(below.map((one) => [one.name, one.created ?? 0]))
-  const dated = above.map((one) => ({ ...one, created: there.get(one.name) })) // new objects are younger than all existing ones
-  return [...below.filter(({ name }) => !above.some((one) => one.name === name)).map((one) => ({ created: 0, ...one })), ...dated]
+  const there = new Map(below.map((object) => [object.name, object.created ?? 0]))
+  const dated = above.map((object) => ({ ...object, created: there.get(object.name) })) // new objects are younger than all existing ones
+  return [
+    ...below.filter(({ name }) => !above.some((object) => object.name === name)).map((object) => ({ created: 0, ...object })),
+    ...dated,
+  ]
 }
 
 /** Services without a slice count as served by every node: a manifest of a Service does not show its pods. */

@@ -147,10 +147,10 @@ async function planMove(connection: ClusterConnection, options: PlanOptions): Pr
     client && checkLeftovers(client, options.lbClass),
     checkArchitectures(connection),
   ])
-  const caveats = [found, ...others].filter((one) => one !== undefined)
-  const warnings = [...report.warnings, ...caveats.flatMap((one) => one.warnings)]
+  const caveats = [found, ...others].filter((caveat) => caveat !== undefined)
+  const warnings = [...report.warnings, ...caveats.flatMap((caveat) => caveat.warnings)]
   const ofPeers = found && connection.unread.has('BGPPeer') ? ['the BGPPeers of MetalLB, because they cannot be read'] : []
-  const unchecked = [...caveats.flatMap((one) => one.unchecked), ...ofPeers]
+  const unchecked = [...caveats.flatMap((caveat) => caveat.unchecked), ...ofPeers]
   return withCaveats({ ...report, ...(found && { migration: found.migration }), warnings, unchecked }, connection, after, options)
 }
 

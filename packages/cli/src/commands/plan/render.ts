@@ -23,8 +23,8 @@ function renderDifferences(differences: readonly ReportedDifference[], paint: Pa
   const describe = ({ message, remedy }: ReportedDifference) => `${message}\n  ${paint.dim('Fix:')} ${remedy}\n`
   return [
     'Without their fixes, these differences would affect the migration:\n',
-    ...BreaksClients.map((one) => `${paint.bad('Breaks clients:')} ${describe(one)}`),
-    ...Warning.map((one) => `Warning: ${describe(one)}`),
+    ...BreaksClients.map((difference) => `${paint.bad('Breaks clients:')} ${describe(difference)}`),
+    ...Warning.map((difference) => `Warning: ${describe(difference)}`),
   ].join('')
 }
 
@@ -75,11 +75,11 @@ function countServices(changes: readonly ServiceChange[]): number {
 
 function renderChanges(changes: readonly ServiceChange[], paint: Paint): string {
   if (changes.length === 0) return ''
-  const rows = changes.map((one) => {
-    const { service, change, from, to, node, routed, no: refusal, problem } = one
+  const rows = changes.map((serviceChange) => {
+    const { service, change, from, to, node, routed, no: refusal, problem } = serviceChange
     const word = problem === null ? change : paint.bad(change)
     const by = [node.to ?? [], routed.to ? 'BGP' : []].flat()
-    return [service, word, from.join(',') || '-', to.join(',') || '-', by.join(',') || '-', refusal?.why ?? handed(one)]
+    return [service, word, from.join(',') || '-', to.join(',') || '-', by.join(',') || '-', refusal?.why ?? handed(serviceChange)]
   })
   const worse = changes.flatMap(({ no: refusal, problem }) => (refusal === null || problem === null ? [] : refusal))
   const reasons = [...new Map(worse.map((refusal) => [`${refusal.message} ${refusal.remedy}`, refusal])).values()]

@@ -51,7 +51,7 @@ export function findMistakes({ connection, allocation, services }: Evidence): re
   const isMeant = ({ fault, object }: ConfigFault) =>
     (fault === 'PoolNotAdvertised' || fault === 'PoolOnlyBGPAdvertised') &&
     (silentPools.has(object) || hasOtherAnnouncer(connection))
-  return allocation.warnings.filter((one) => !isMeant(one)).map((fault) => describeFault('probably a mistake', fault))
+  return allocation.warnings.filter((warning) => !isMeant(warning)).map((fault) => describeFault('probably a mistake', fault))
 }
 
 /** It is only a warning, because the pool may come later, or belong to another installation. */

@@ -56,7 +56,9 @@ function describeNoLeader({ connection, controllers: reading, deadNodes }: Evide
   const isOnDeadNode = ({ node, missing }: ControllerState) => missing === undefined && deadNodes.has(node)
   // A replacement that cannot start is the more urgent fault.
   const first =
-    controllers?.find((one) => !isOnDeadNode(one) && isStuck(one)) ?? controllers?.find(isOnDeadNode) ?? controllers?.[0]
+    controllers?.find((controller) => !isOnDeadNode(controller) && isStuck(controller)) ??
+    controllers?.find(isOnDeadNode) ??
+    controllers?.[0]
   if (first !== undefined) {
     const { message, remedy } = (isOnDeadNode(first) ? describeDeadNode : whyNotLeading)(first, namespace)
     return { message: `${symptom}. Pod ${first.pod}: ${message}`, remedy }

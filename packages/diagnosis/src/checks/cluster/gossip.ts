@@ -36,7 +36,7 @@ const UNHEARD_REMEDY =
 const UNHEARD = { is: 'node', state: 'no heartbeats', why: 'HeartbeatsNotHeard' } as const
 
 const nameEach = <Field extends string>(all: readonly Readonly<Record<Field, string>>[], field: Field): string =>
-  nameSome([...new Set(all.map((one) => one[field]))])
+  nameSome([...new Set(all.map((item) => item[field]))])
 
 export const findUnsteady = ({ speakers }: Evidence): readonly Finding[] =>
   speakers.unsteady.map(({ node: name, count }) => ({
@@ -60,7 +60,7 @@ const listDeafNodes = (senders: readonly SpeakerState[]): readonly string[] =>
 export function findUnheard(evidence: Evidence): readonly Finding[] {
   const troubled = new Set(evaluateNodes(evidence).map(({ name }) => name))
   return listFitSpeakers(evidence).flatMap(({ node, unheard: all }): readonly Finding[] => {
-    const unheard = all?.items.filter((one) => !troubled.has(one.node)) ?? []
+    const unheard = all?.items.filter((entry) => !troubled.has(entry.node)) ?? []
     const message = `it hears no heartbeats of ${nameEach(unheard, 'node')} on ${nameEach(unheard, 'interface')}, so failover takes seconds`
     return unheard.length === 0 ? [] : [{ ...problem(message, UNHEARD_REMEDY), ...UNHEARD, name: node }]
   })
@@ -98,7 +98,9 @@ export function describeHeartbeats(evidence: Evidence): readonly Finding[] {
 
 /** A longer interval is no fault, because the bond or the number of speakers needs it. */
 function slowFindings(states: readonly SpeakerState[]): readonly Finding[] {
-  const all = states.flatMap(({ node, slowInterfaces = [] }) => slowInterfaces.map((one) => ({ node, ...one })))
+  const all = states.flatMap(({ node, slowInterfaces = [] }) =>
+    slowInterfaces.map((slowInterface) => ({ node, ...slowInterface })),
+  )
   return Array.from(
     Map.groupBy(all, ({ why }) => why),
     ([why, slow]) => {

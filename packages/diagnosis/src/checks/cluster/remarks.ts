@@ -70,7 +70,9 @@ function addressesOfNodes({ ips }: ServiceView, { nodes }: ClusterFacts, { index
 function nameUnusedReservations({ key, namespace, ips, request }: ServiceView, { index }: Decided): readonly string[] {
   const { reserved } = index.constraints
   const bound = reserved.boundTo(key).length > 0 ? reserved.boundTo(key) : reserved.boundTo(namespace)
-  const isUsed = bound.some((one) => one.name === request.reservation || ips.some((ip) => reserved.of(ip) === one))
+  const isUsed = bound.some(
+    (reservation) => reservation.name === request.reservation || ips.some((ip) => reserved.of(ip) === reservation),
+  )
   if (ips.length === 0 || isUsed) return []
   return bound.map(
     ({ name }) =>

@@ -82,7 +82,12 @@ export const findIdle = (evidence: Evidence): readonly Finding[] => evaluateIdle
 export const findScaledToZero = (evidence: Evidence): readonly Finding[] =>
   evaluateIdle(evidence)
     .filter(({ level }) => level === 'note')
-    .map((one) => ({ ...one, remedy: null, line: `${one.name} is not announced, because ${one.message}`, likeness: 'all' }))
+    .map((finding) => ({
+      ...finding,
+      remedy: null,
+      line: `${finding.name} is not announced, because ${finding.message}`,
+      likeness: 'all',
+    }))
 
 export function findExternalIps({ connection, allocation }: Evidence): readonly Finding[] {
   const found = hasOtherAnnouncer(connection) ? [] : [...findIdleExternalIps(connection.facts, allocation.config)]

@@ -14,8 +14,10 @@ export function describeMachine({ machine }: Evidence): readonly Finding[] {
 
 /** The settings and routes of a laptop say nothing about the cluster. */
 export const excuseOutsideCluster = (findings: readonly Finding[], { isElsewhere }: Machine): readonly Finding[] =>
-  findings.map((one) =>
-    isElsewhere && isProblem(one) ? skipped(`${one.message}. That is no problem, because this machine is not a node`) : one,
+  findings.map((finding) =>
+    isElsewhere && isProblem(finding)
+      ? skipped(`${finding.message}. That is no problem, because this machine is not a node`)
+      : finding,
   )
 
 /** In ipvs mode every node has every address on kube-ipvs0, and its kernel answers ARP for it unless a setting prevents that. */

@@ -18,8 +18,8 @@ export function checkArp({ arp, here, far }: Pick<Machine, 'arp' | 'here' | 'far
     return found && isProblem(found) ? aboutAddress(answer.address, found) : (found ?? [])
   })
   const proxies = [...new Set(arp.flatMap(({ proxies = [], link }) => proxies.map((mac) => `${mac} on ${link}`)))]
-  const ofProxies = proxies.map((one) =>
-    note(`${one} answers for other addresses too, so it counts as proxy ARP, not as a conflict`),
+  const ofProxies = proxies.map((proxy) =>
+    note(`${proxy} answers for other addresses too, so it counts as proxy ARP, not as a conflict`),
   )
   return [...unasked, ...findings, ...ofProxies]
 }
@@ -54,10 +54,12 @@ function classifyAnswer(
   const [only, ...others] = macs
   const isOurs = here !== undefined && listOwnLinks(here, address).includes(link)
   if (others.length > 0 || (isOurs && only !== undefined)) {
-    const one = (isOurs ? [here] : speakers).find((speaker) => macs.every((mac) => linkWith(mac, speaker) !== undefined))
-    if (one !== undefined) {
-      const names = macs.map((mac) => linkWith(mac, one)).join(' and ')
-      return ok(`${address} is answered by node ${one.node} alone; more than one of its interfaces is on this LAN (${names})`)
+    const answerer = (isOurs ? [here] : speakers).find((speaker) => macs.every((mac) => linkWith(mac, speaker) !== undefined))
+    if (answerer !== undefined) {
+      const names = macs.map((mac) => linkWith(mac, answerer)).join(' and ')
+      return ok(
+        `${address} is answered by node ${answerer.node} alone; more than one of its interfaces is on this LAN (${names})`,
+      )
     }
     const machines = macs.map((mac) => ({ mac, node: speakers.find((speaker) => linkWith(mac, speaker))?.node }))
     const names = machines.map(({ mac, node }) => (node === undefined ? mac : `node ${node} (${mac})`))

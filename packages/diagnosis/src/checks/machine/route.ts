@@ -13,10 +13,10 @@ export function checkRoutes(machine: Machine): readonly Finding[] {
 
 /** A missing reply is no fault, because the service proxy forwards only the ports of a Service. */
 export function checkEchoes({ byRoute }: Pick<Machine, 'byRoute'>): readonly Finding[] {
-  return byRoute.flatMap((one) =>
-    isUnread(one)
-      ? skipped(`ICMP echo cannot be sent from here: ${one.failure}`)
-      : one.asked.map((address) => ok(`${address} answers ${one.answered.has(address) ? '' : 'no '}ICMP echo`)),
+  return byRoute.flatMap((reading) =>
+    isUnread(reading)
+      ? skipped(`ICMP echo cannot be sent from here: ${reading.failure}`)
+      : reading.asked.map((address) => ok(`${address} answers ${reading.answered.has(address) ? '' : 'no '}ICMP echo`)),
   )
 }
 
@@ -26,10 +26,10 @@ export function routeFindings(
   subnets: readonly Cidr[],
   unasked = 0,
 ): readonly Finding[] {
-  const findings = asked.flatMap((one) =>
-    'failure' in one
-      ? [skipped(`ICMP echo cannot be sent by the kernel’s routing from here: ${one.failure}`)]
-      : one.asked.map((address) => finding(address, one, subnets)),
+  const findings = asked.flatMap((reading) =>
+    'failure' in reading
+      ? [skipped(`ICMP echo cannot be sent by the kernel’s routing from here: ${reading.failure}`)]
+      : reading.asked.map((address) => finding(address, reading, subnets)),
   )
   if (asked.length === 0) return [skipped('there is no address to ask for')]
   return unasked > 0 ? [...findings, skipped(`${unasked} more addresses were not asked`)] : findings

@@ -6,7 +6,7 @@ import { type Finding, skipped, warning } from '../finding.ts'
 /** A manifest that is applied over clarion-marking.yaml removes the flag, and leaves the role. Helm removes both. */
 export function findUnusedMarkingRole({ connection, markingRole }: Evidence): readonly Finding[] {
   const controllers = connection.installation?.programs.filter(({ role }) => role === 'controller') ?? []
-  const isOff = controllers.length > 0 && !controllers.some((one) => readSwitch(one, 'mark-pods-of-lost-nodes'))
+  const isOff = controllers.length > 0 && !controllers.some((controller) => readSwitch(controller, 'mark-pods-of-lost-nodes'))
   if (!isOff) return []
   if (isUnread(markingRole)) return [skipped(`the ClusterRole ${MARKING_ROLE} cannot be read: ${markingRole.failure}`)]
   if (!markingRole.exists) return []

@@ -31,7 +31,7 @@ export function checkNeighbours(evidence: Evidence): readonly Finding[] {
   if (cluster.client === undefined) return []
   if (isUnread(neighbours)) return [skipped(`K3s, kube-router and Cilium are not checked: ${neighbours.failure}`)]
   const { daemonSets, cilium } = neighbours
-  const router = listKubeRouters(daemonSets).find((one) => isOn(one, 'run-service-proxy'))
+  const router = listKubeRouters(daemonSets).find((daemonSet) => isOn(daemonSet, 'run-service-proxy'))
   const config = typeof cilium === 'string' ? undefined : cilium?.config
   const hasKubeProxy = daemonSets.some(({ metadata }) => metadata.name === 'kube-proxy')
   const speaker = findSpeakers(cluster, daemonSets)?.spec.template.spec.containers[0]
@@ -63,7 +63,7 @@ export function findOtherAllocator({ neighbours, connection }: Evidence): readon
 export function checkKubeRouterPeers({ connection, neighbours }: Evidence): readonly Finding[] {
   const hasPeers = connection.client !== undefined && Boolean(connection.facts.config.bgp?.peers.length)
   if (isUnread(neighbours)) return hasPeers ? [skipped('it cannot be read whether kube-router peers with the same routers')] : []
-  const rivals = listKubeRouters(neighbours.daemonSets).flatMap((one) => listRivals(one, neighbours.annotatedRouters))
+  const rivals = listKubeRouters(neighbours.daemonSets).flatMap((daemonSet) => listRivals(daemonSet, neighbours.annotatedRouters))
   return sharedRouterFindings(connection, 'kube-router', rivals)
 }
 

@@ -70,7 +70,7 @@ export async function preparePlugin(
 /** `spec.cluster` of an ExecCredential. */
 async function clusterInfo(cluster: KubeconfigCluster): Promise<object> {
   const { 'certificate-authority': file, 'certificate-authority-data': data, extensions, ...rest } = cluster
-  const config = extensions?.find((one) => textAt(one, 'name') === 'client.authentication.k8s.io/exec')
+  const config = extensions?.find((extension) => textAt(extension, 'name') === 'client.authentication.k8s.io/exec')
   return {
     ...rest,
     'certificate-authority-data': data ?? (file && (await readFile(file, 'base64'))),

@@ -77,7 +77,7 @@ export function readKubeconfig(files: readonly KubeconfigFile[], wanted: string 
   const find = <S extends z.ZodType>(kind: 'context' | 'cluster' | 'user', key: string, schema: S) => {
     for (const { config, path, folder } of all) {
       const list = at(config, `${kind}s`)
-      const entry = Array.isArray(list) ? list.find((one: unknown) => textAt(one, 'name') === key) : undefined
+      const entry = Array.isArray(list) ? list.find((item: unknown) => textAt(item, 'name') === key) : undefined
       if (entry === undefined) continue
       const read = parseAs(schema, whatIsSet(at(entry, kind)))
       if ('invalid' in read) throw new StartRefused(`${path}: ${kind} ${JSON.stringify(key)}: ${read.invalid}`)

@@ -43,9 +43,9 @@ interface WatchOptions extends Pick<AnnouncerOptions, 'node' | 'ignoreExcludeLB'
  * too, so a real fault still shows. If the host's setting cannot be read, the check passes.
  */
 export function readForwarding(family: Family, nodeInterface: string | undefined, root = '/proc/sys/net'): boolean {
-  const { host, one } = SYSCTLS[family]
+  const { host, one: perInterface } = SYSCTLS[family]
   if (readSwitch(`${root}/${family}/${host}`) !== false) return true
-  return nodeInterface !== undefined && readSwitch(`${root}/${family}/conf/${nodeInterface}/${one}`) === true
+  return nodeInterface !== undefined && readSwitch(`${root}/${family}/conf/${nodeInterface}/${perInterface}`) === true
 }
 
 /** Reads an on/off sysctl, or returns undefined if it cannot. The read is synchronous, because a hung disk can block Node's thread pool. */

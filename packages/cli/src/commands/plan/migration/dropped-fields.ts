@@ -63,11 +63,11 @@ async function discoverKinds(read: Read): Promise<readonly ServedKind[]> {
 
 async function warnOfKind({ kind, plural, versions }: ServedKind, read: Read, list: List): Promise<readonly string[]> {
   const warn = (objects: readonly unknown[], text: string): readonly string[] =>
-    objects.length === 0 ? [] : [`${kind} ${someOf(objects.map((one) => textAt(one, 'metadata', 'name') ?? ''))}: ${text}`]
-  const ours = DEFINITIONS.find((one) => one.group === GROUP && one.plural === plural)
+    objects.length === 0 ? [] : [`${kind} ${someOf(objects.map((object) => textAt(object, 'metadata', 'name') ?? ''))}: ${text}`]
+  const ours = DEFINITIONS.find((definition) => definition.group === GROUP && definition.plural === plural)
   if (ours === undefined) {
     // An object without a spec only reports a status.
-    const configuring = (await list(versions[0] ?? '', plural)).filter((one) => usesField(one, 'spec.*'))
+    const configuring = (await list(versions[0] ?? '', plural)).filter((object) => usesField(object, 'spec.*'))
     return warn(configuring, 'Clarion does not read this kind')
   }
   const comparison = compareCrd(await read(`${CRDS_AT}/${plural}.${GROUP}`), crdObject(ours))
@@ -75,11 +75,11 @@ async function warnOfKind({ kind, plural, versions }: ServedKind, read: Read, li
   const warnings: string[] = []
   for (const version of versions) {
     // Clarion writes each status anew.
-    const fields = unknown.filter((one) => one.startsWith(`${version} `) && !one.startsWith(`${version} status`))
+    const fields = unknown.filter((path) => path.startsWith(`${version} `) && !path.startsWith(`${version} status`))
     if (fields.length === 0 && !unknown.includes(version)) continue
     const objects = await list(version, plural)
     if (unknown.includes(version)) warnings.push(...warn(objects, `Clarion's CRDs do not have the version ${version}`))
-    for (const field of fields.map((one) => one.slice(version.length + 1))) {
+    for (const field of fields.map((path) => path.slice(version.length + 1))) {
       const users = objects.filter((object) => usesField(object, field))
       warnings.push(...warn(users, `Clarion's CRDs do not have ${field}, so the migration would drop it`))
     }

@@ -45,10 +45,10 @@ export async function checkLeftovers(client: ApiClient, lbClass: string | undefi
   if ('failure' in found)
     return { warnings: [], unchecked: [`what other load balancers have left on Services: ${found.failure}`] }
   const ours = found.objects
-    .map((one) => service.parse(one))
+    .map((object) => service.parse(object))
     .filter(({ spec }) => spec.loadBalancerClass === (lbClass || undefined))
-  const left = ours.flatMap((one) =>
-    findLeftovers(one).map((text) => ({ key: `${one.metadata.namespace}/${one.metadata.name}`, text })),
+  const left = ours.flatMap((ourService) =>
+    findLeftovers(ourService).map((text) => ({ key: `${ourService.metadata.namespace}/${ourService.metadata.name}`, text })),
   )
   const byText = [...Map.groupBy(left, ({ text }) => text)]
   return { warnings: byText.map(([text, on]) => `Service ${someOf(on.map(({ key }) => key))}: ${text}`), unchecked: [] }

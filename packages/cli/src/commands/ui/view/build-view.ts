@@ -181,7 +181,7 @@ const countSessions = (sessions: readonly PeerSession[]): SessionCount => ({
 })
 
 function describeRouter(name: string, { allocation }: Survey): string {
-  const peer = allocation.config?.bgp?.peers.find((one) => one.name === name)
+  const peer = allocation.config?.bgp?.peers.find((candidate) => candidate.name === name)
   if (peer === undefined) return ''
   const { at, peerASN } = peer
   return `${'address' in at ? at.address : 'interface' in at ? at.interface : `${at.gateway} gateway`}, AS ${peerASN}`

@@ -145,21 +145,21 @@ function tabulateExplanation(
   return [
     tabulate('Address and pool', addresses, (address) => [code(address), pool === null ? plain('') : link('pool', pool)]),
     tabulate('Kept for it', rests, ({ address, until }) => [code(address), plain(`until ${until}`)]),
-    tabulate('What each pool says', decision.pools, (one) => [
-      link('pool', one.pool),
-      plain(`${one.says} ${one.family ?? ''}`),
-      soft(one.remedy),
+    tabulate('What each pool says', decision.pools, (poolVerdict) => [
+      link('pool', poolVerdict.pool),
+      plain(`${poolVerdict.says} ${poolVerdict.family ?? ''}`),
+      soft(poolVerdict.remedy),
     ]),
-    tabulate(from !== 'computed' ? 'Announced by' : 'Expected owner: no speaker answered', owners, (one) => [
-      code(one.address),
-      one.node === null ? bad('nobody') : link('node', one.node),
-      describeHolding(one),
+    tabulate(from !== 'computed' ? 'Announced by' : 'Expected owner: no speaker answered', owners, (owner) => [
+      code(owner.address),
+      owner.node === null ? bad('nobody') : link('node', owner.node),
+      describeHolding(owner),
     ]),
     ...backends,
-    tabulate('Who may announce it, in this order', candidates, (one) => [
-      link('node', one.node),
-      plain(describeStanding(one, announcement)),
-      soft(adviseOn(one)),
+    tabulate('Who may announce it, in this order', candidates, (candidate) => [
+      link('node', candidate.node),
+      plain(describeStanding(candidate, announcement)),
+      soft(adviseOn(candidate)),
     ]),
     tabulate('BGP routes', bgp?.routes ?? [], ({ node, peer, prefixes, standing, remedy }) => [
       link('node', node),
@@ -177,7 +177,7 @@ function describeHolding(owner: OwnerPart): Cell {
 }
 
 function describeNode(name: string, { connection, speakers }: Survey): Description {
-  const node = speakers.nodes.find((one) => one.name === name)
+  const node = speakers.nodes.find((candidate) => candidate.name === name)
   const owned = speakers.owners.filter((owner) => nodeWithTraffic(owner) === name)
   if (node === undefined && owned.length === 0) return { notes: ['No speaker is known on a node of this name.'] }
   const links = (node?.links ?? []).toSorted((a, b) => Number(a.refused !== null) - Number(b.refused !== null))
@@ -190,9 +190,9 @@ function describeNode(name: string, { connection, speakers }: Survey): Descripti
       node?.version ? `Its speaker has version ${node.version}.` : 'This page does not hear its speaker.',
     ],
     tables: [
-      tabulate('Announces', owned, (one) => [code(one.address), link('service', one.service), describeHolding(one)]),
+      tabulate('Announces', owned, (owner) => [code(owner.address), link('service', owner.service), describeHolding(owner)]),
       tabulateSessions(
-        speakers.sessions.filter((one) => one.node === name),
+        speakers.sessions.filter((session) => session.node === name),
         'peer',
       ),
       tabulate('Interfaces', links, ({ name, mac = '', carrier, refused }) => [
@@ -273,17 +273,17 @@ function describePeer(name: string, { speakers }: Survey): Description {
 
 function tabulateSessions(sessions: readonly PeerSession[], by: 'node' | 'peer'): Table {
   const sorted = sessions.toSorted((a, b) => Number(isFaulty(b)) - Number(isFaulty(a)))
-  return tabulate('BGP sessions', sorted, (one) => [
-    link(by, one[by]),
-    (isFaulty(one) ? bad : plain)(one.problem?.why ?? one.state),
-    soft(one.detail || one.families.join(', ')),
+  return tabulate('BGP sessions', sorted, (session) => [
+    link(by, session[by]),
+    (isFaulty(session) ? bad : plain)(session.problem?.why ?? session.state),
+    soft(session.detail || session.families.join(', ')),
   ])
 }
 
 const UNTIMED = 'The speakers have not timed this move, so its outage is not known.'
 
 function describeMoved(id: string, { speakers }: Survey): Description {
-  const move = speakers.moves.find((one) => one.id === id)
+  const move = speakers.moves.find((candidate) => candidate.id === id)
   if (move === undefined) return { title: 'Move', notes: ['This move is not in the history any more.'] }
   const { what, to } = describeMove(move, Date.now())
   return {
@@ -293,10 +293,10 @@ function describeMoved(id: string, { speakers }: Survey): Description {
       ...(move.outageMs === null ? [UNTIMED] : []),
     ],
     tables: [
-      tabulate('Addresses', move.addresses, (one) => [
-        code(one.address),
-        link('service', one.service),
-        plain([`${one.from} → ${one.to}`, describeOutage(one.outageMs) ?? []].flat().join(', ')),
+      tabulate('Addresses', move.addresses, (moved) => [
+        code(moved.address),
+        link('service', moved.service),
+        plain([`${moved.from} → ${moved.to}`, describeOutage(moved.outageMs) ?? []].flat().join(', ')),
       ]),
     ],
   }

@@ -18,11 +18,11 @@ export function findSubjects(text: string, survey: Survey): Table {
   const ip = parseIp(word)
   const planned = ip && allocation.pools && lookUpAddress(allocation.pools.plan, ip)
   const reservations = [...(allocation.pools?.index.constraints.reserved.all() ?? [])]
-  const state = SERVICE_STATES.find((one) => one.toLowerCase() === word)
+  const state = SERVICE_STATES.find((known) => known.toLowerCase() === word)
   const all = listServices(survey)
-  const byName = all.filter(({ view }) => has(view.key) || view.ips.some((one) => has(one) || one === ip))
+  const byName = all.filter(({ view }) => has(view.key) || view.ips.some((address) => has(address) || address === ip))
   const byPort = all.filter(({ view }) => hasPort(view, word))
-  const services = new Set([...byPort, ...all.filter((one) => one.state === state), ...byName])
+  const services = new Set([...byPort, ...all.filter((service) => service.state === state), ...byName])
   const rest = state !== undefined ? { state } : byPort.length > byName.length ? { port: word } : { text: word }
   const rows = [
     ...(planned?.pool !== undefined && planned.stretch.state !== 'used'
@@ -50,7 +50,7 @@ export function findSubjects(text: string, survey: Survey): Table {
   const rank = ([name, address]: readonly Cell[]) =>
     Math.max(
       ...[name?.text, ...(name?.kind === 'service' ? (address?.text.split(', ') ?? []) : [])].map(
-        (one) => Number(one === word) + Number(one?.endsWith(word)),
+        (cellText) => Number(cellText === word) + Number(cellText?.endsWith(word)),
       ),
     )
   const title = rows.length === 0 ? 'Nothing has this name, address or port.' : `${formatCount(rows.length)} found`

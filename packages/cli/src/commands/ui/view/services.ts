@@ -69,12 +69,12 @@ export function tabulateServices(route: Route, survey: Survey): ServiceTable {
 
 function passes({ text, namespace, inPool, state, port }: ServiceFilter): (service: ListedService) => boolean {
   const [part, wantedPort] = [text.trim().toLowerCase(), port.trim()]
-  return (one) =>
-    (namespace === '' || one.view.namespace === namespace) &&
-    (inPool === '' || one.pool === inPool) &&
-    (state === '' || one.state === state) &&
-    (wantedPort === '' || hasPort(one.view, wantedPort)) &&
-    (one.view.key.includes(part) || one.view.ips.some((ip) => ip.includes(part)))
+  return (service) =>
+    (namespace === '' || service.view.namespace === namespace) &&
+    (inPool === '' || service.pool === inPool) &&
+    (state === '' || service.state === state) &&
+    (wantedPort === '' || hasPort(service.view, wantedPort)) &&
+    (service.view.key.includes(part) || service.view.ips.some((ip) => ip.includes(part)))
 }
 
 /** `wanted` is a number, a protocol, or both with a slash between them. */

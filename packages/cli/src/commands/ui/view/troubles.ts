@@ -73,7 +73,12 @@ function showTrouble({
 /** The findings that are no problems, and yet have a fix. A workload that was not read yet is left out. */
 export const listWarnings = ({ inspection }: Survey, found: readonly Found[]): readonly Trouble[] =>
   found
-    .filter((one) => !isProblem(one) && one.remedy !== null && (one.kind !== 'idle' || inspection?.workloads.has(one.name ?? '')))
+    .filter(
+      (finding) =>
+        !isProblem(finding) &&
+        finding.remedy !== null &&
+        (finding.kind !== 'idle' || inspection?.workloads.has(finding.name ?? '')),
+    )
     .map(showTrouble)
 
 const bindRole = (role: string): string => `bind the role ${role} to your account: docs/command-line.md#rights has the commands`
@@ -89,7 +94,7 @@ export function findDoubts(survey: Survey): readonly Trouble[] {
     remedy: bindRole('clarion-view'),
   }
   return [
-    ...kinds.map((one) => describeUnread(one, survey)),
+    ...kinds.map((failure) => describeUnread(failure, survey)),
     ...(client !== undefined && lease === undefined ? [ofLease] : []),
     ...findUnasked(survey),
   ]

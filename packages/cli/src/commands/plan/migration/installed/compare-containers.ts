@@ -21,11 +21,11 @@ export function compareEnvironment({ theirs, ours }: Pair): readonly Difference[
   const sourceOf = ({ value, valueFrom }: Container['env'][number]) => value ?? textAt(valueFrom, 'fieldRef', 'fieldPath')
   const carried = env
     .filter(({ name }) => !UNCARRIED_VARIABLE.test(name) || isReferredTo(name))
-    .filter((one) => !ours.main.env.some((our) => our.name === one.name && sourceOf(our) === sourceOf(one)))
+    .filter((variable) => !ours.main.env.some((our) => our.name === variable.name && sourceOf(our) === sourceOf(variable)))
   const names = [...carried.map(({ name }) => name), ...(envFrom === undefined ? [] : ['envFrom'])]
   if (names.length === 0) return []
   const operations = [
-    ...carried.flatMap((one) => setVariable(ours, one)),
+    ...carried.flatMap((variable) => setVariable(ours, variable)),
     ...(envFrom === undefined ? [] : [set(`${MAIN}/envFrom`, envFrom)]),
   ]
   return [
@@ -40,7 +40,7 @@ export function compareEnvironment({ theirs, ours }: Pair): readonly Difference[
 }
 
 const findVolume = ({ pod }: Workload, name: string | undefined): Volume | undefined =>
-  pod.volumes.find((one) => one.name === name)
+  pod.volumes.find((volume) => volume.name === name)
 
 /** Returns what a volume contains, without its modes. */
 function contentOf(volume: Volume | undefined): unknown {
@@ -78,7 +78,8 @@ export function compareGossipKey({ theirs, ours }: Pair, base: Installed): reado
   if (volume === undefined || isDeepStrictEqual(contentOf(volume), contentOf(findGossipVolume(ours)))) return []
   const secret = textAt(volume, 'secret', 'secretName')
   const source = secret === undefined ? `the volume ${volume.name}` : `Secret/${secret}`
-  const nameSecret = (one: Workload) => patch(one.object, ...setVariable(one, { name: 'METALLB_ML_SECRET_NAME', value: secret }))
+  const nameSecret = (workload: Workload) =>
+    patch(workload.object, ...setVariable(workload, { name: 'METALLB_ML_SECRET_NAME', value: secret }))
   return [
     {
       ...common,
@@ -94,7 +95,7 @@ export function compareGossipKey({ theirs, ours }: Pair, base: Installed): reado
 
 export function compareGossipUse({ theirs, ours }: Pair): readonly Difference[] {
   const name = 'METALLB_ML_BIND_ADDR'
-  const gossips = ({ main, flags }: Workload) => flags.has('ml-bindaddr') || main.env.some((one) => one.name === name)
+  const gossips = ({ main, flags }: Workload) => flags.has('ml-bindaddr') || main.env.some((variable) => variable.name === name)
   const mayGossip = gossips(theirs) || theirs.main.envFrom !== undefined
   if (mayGossip || !gossips(ours)) return []
   return [
@@ -113,7 +114,7 @@ const isObsolete = ({ name, image }: Container): boolean =>
   /^(frr(-.*)?|cp-(frr-files|reloader|metrics|liveness)|kube-rbac-proxy.*)$/.test(name) || /frr[^/]*$/.test(image)
 
 const sidecarsOf = ({ pod, main }: Workload): readonly Container[] =>
-  [...pod.containers, ...pod.initContainers].filter((one) => one !== main)
+  [...pod.containers, ...pod.initContainers].filter((container) => container !== main)
 
 const mountedBy = (containers: readonly Container[]): ReadonlySet<string> =>
   new Set(containers.flatMap(({ volumeMounts }) => volumeMounts.map(({ name }) => name)))
@@ -123,7 +124,7 @@ const namesOf = (items: readonly { readonly name: string }[]): string => items.m
 /** `kubectl apply` removes only what its annotation lists. A tool that owns the workload removes what it has applied. */
 export function findLeftoverContainers({ theirs }: Pair): readonly Difference[] {
   const applied = at(readYaml(theirs.object.metadata.annotations[LAST_APPLIED]), 'spec', 'template', 'spec')
-  const removed = [at(applied, 'containers'), at(applied, 'initContainers')].flat().map((one) => textAt(one, 'name'))
+  const removed = [at(applied, 'containers'), at(applied, 'initContainers')].flat().map((container) => textAt(container, 'name'))
   const renamed = theirs.main.name === theirs.role ? [] : [theirs.main]
   const staying = [...renamed, ...sidecarsOf(theirs).filter(isObsolete)].filter(({ name }) => !removed.includes(name))
   if (staying.length === 0) return []
@@ -139,7 +140,7 @@ export function findLeftoverContainers({ theirs }: Pair): readonly Difference[] 
 
 /** Keeps the user's own containers and mounts. They can share a volume, so they are one difference. */
 export function compareAdditions({ theirs, ours }: Pair): readonly Difference[] {
-  const sidecars = sidecarsOf(theirs).filter((one) => !isObsolete(one))
+  const sidecars = sidecarsOf(theirs).filter((container) => !isObsolete(container))
   const replaced = new Set([...mountedBy(sidecarsOf(theirs).filter(isObsolete)), findGossipVolume(theirs)?.name])
   const mounts = theirs.main.volumeMounts.filter(
     ({ name, mountPath }) => !replaced.has(name) && !ours.main.volumeMounts.some((our) => our.mountPath === mountPath),
@@ -150,12 +151,14 @@ export function compareAdditions({ theirs, ours }: Pair): readonly Difference[] 
   ]
   if (added.length === 0) return []
   const needed = new Set([...mountedBy(sidecars), ...mounts.map(({ name }) => name)])
-  const initContainers = theirs.pod.initContainers.filter((one) => sidecars.includes(one))
+  const initContainers = theirs.pod.initContainers.filter((container) => sidecars.includes(container))
   const operations = [
-    ...sidecars.filter((one) => !initContainers.includes(one)).map((one) => set(`${POD}/containers/-`, one)),
+    ...sidecars
+      .filter((container) => !initContainers.includes(container))
+      .map((container) => set(`${POD}/containers/-`, container)),
     ...(initContainers.length === 0 ? [] : [set(`${POD}/initContainers`, initContainers)]),
-    ...mounts.map((one) => set(`${MAIN}/volumeMounts/-`, one)),
-    ...theirs.pod.volumes.filter(({ name }) => needed.has(name)).flatMap((one) => setVolume(ours, one)),
+    ...mounts.map((mount) => set(`${MAIN}/volumeMounts/-`, mount)),
+    ...theirs.pod.volumes.filter(({ name }) => needed.has(name)).flatMap((volume) => setVolume(ours, volume)),
   ]
   return [
     {
@@ -172,7 +175,7 @@ export function compareAdditions({ theirs, ours }: Pair): readonly Difference[] 
 export function compareVolumes({ theirs, ours }: Pair): readonly Difference[] {
   const bringsCertificate = theirs.flags.get('disable-cert-rotation') === 'true'
   return ours.main.volumeMounts.flatMap(({ name, mountPath }) => {
-    const volume = findVolume(theirs, theirs.main.volumeMounts.find((one) => one.mountPath === mountPath)?.name)
+    const volume = findVolume(theirs, theirs.main.volumeMounts.find((mount) => mount.mountPath === mountPath)?.name)
     const isRead = name === CERTIFICATE_VOLUME ? bringsCertificate : name !== GOSSIP_VOLUME
     if (!isRead || volume === undefined || isDeepStrictEqual(contentOf(volume), contentOf(findVolume(ours, name)))) return []
     return {
@@ -190,7 +193,7 @@ const exclusions = z.object({ announcedInterfacesToExclude: z.array(z.string()) 
 /** Older releases of MetalLB write the patterns without anchors, and lack the one for Cilium's interfaces. */
 function readExclusions(configMap: unknown): readonly string[] {
   const patterns = exclusions.safeParse(readYaml(textAt(configMap, 'data', 'excludel2.yaml'))).data?.announcedInterfacesToExclude
-  return (patterns ?? []).map((one) => one.replaceAll(/^\^|\$$/g, '')).filter((one) => one !== 'lxc.*')
+  return (patterns ?? []).map((pattern) => pattern.replaceAll(/^\^|\$$/g, '')).filter((pattern) => pattern !== 'lxc.*')
 }
 
 export function compareExcludedInterfaces(live: Installed, base: Installed): readonly Difference[] {
@@ -198,8 +201,8 @@ export function compareExcludedInterfaces(live: Installed, base: Installed): rea
     const theirs = ours.kind === 'ConfigMap' ? findNamesake(live.objects, ours) : undefined
     if (theirs === undefined) return []
     const [before, after] = [readExclusions(theirs), readExclusions(ours)]
-    const silenced = after.filter((one) => !before.includes(one))
-    const opened = before.filter((one) => !after.includes(one))
+    const silenced = after.filter((pattern) => !before.includes(pattern))
+    const opened = before.filter((pattern) => !after.includes(pattern))
     const effects = [
       ...(silenced.length > 0 ? [`stop announcing on ${show(silenced)}`] : []),
       ...(opened.length > 0 ? [`start announcing on ${show(opened)}`] : []),

@@ -185,7 +185,7 @@ function carryFlag(use: FlagUse, workloads: readonly Workload[], base: Installed
   const flag = `--${use.name}=${use.value}`
   return [
     ...workloads.map((ours) => patch(ours.object, set(`${MAIN}/args/-`, flag), ...followPort(use, ours))),
-    ...(flag === '--webhook-mode=disabled' ? base.webhooks.map((one) => patch(one, set('/webhooks', []))) : []),
+    ...(flag === '--webhook-mode=disabled' ? base.webhooks.map((webhook) => patch(webhook, set('/webhooks', []))) : []),
   ]
 }
 
@@ -195,8 +195,8 @@ function followPort({ name, value, program }: FlagUse, { main }: Workload): read
   if (!(port > 0)) return []
   const declare = (prefix: string) =>
     main.ports
-      .filter((one) => one.name?.startsWith(prefix))
-      .flatMap((one) => setItem(`${MAIN}/ports`, main.ports, { ...one, containerPort: port }))
+      .filter((containerPort) => containerPort.name?.startsWith(prefix))
+      .flatMap((containerPort) => setItem(`${MAIN}/ports`, main.ports, { ...containerPort, containerPort: port }))
   switch (name) {
     case 'ml-bindport':
       // kubectl cannot change two ports that share a number, so these stay as MetalLB's pod declares them.

@@ -47,7 +47,7 @@ export function compareInstalled(live: Installed, base: Installed, pods: readonl
   const pairs = pairWorkloads(live, base).filter(({ theirs }) => !theirs.isClarion)
   const programs = [...pairs.map(({ theirs }) => theirs), ...pods.filter(({ role }) => !findWorkload(live, role))]
   const release = [...live.workloads, ...pods].map(releaseOf)[0]
-  const hasWebhook = live.webhooks.some((one) => hooksOfMetalLB(one, live.namespace).length > 0)
+  const hasWebhook = live.webhooks.some((webhook) => hooksOfMetalLB(webhook, live.namespace).length > 0)
   const replacesManifest = release === undefined && programs.length > 0
   const differences = [
     ...(owner ? compareOwner(owner, leading, live) : []),
@@ -63,7 +63,7 @@ export function compareInstalled(live: Installed, base: Installed, pods: readonl
 /** The kustomization and its rendered form are meant for Git. The message names the place of a password, and never its value. */
 function findPasswords(differences: readonly Difference[]): readonly Difference[] {
   const places = differences
-    .flatMap((one) => one.patches ?? [])
+    .flatMap((difference) => difference.patches ?? [])
     .flatMap(({ target, operations }) =>
       operations
         .filter(({ path, value }) => JSON.stringify(redact({ [path]: value })).includes(REDACTED))
@@ -113,7 +113,7 @@ function compareManifest(
 function compareNamespace(live: Installed, base: Installed): readonly Difference[] {
   if (live.namespace === base.namespace) return []
   // kustomize does not know that this policy names the namespace.
-  const policies = base.objects.filter((one) => nameOf(one) === 'ValidatingAdmissionPolicy/clarion-secrets')
+  const policies = base.objects.filter((object) => nameOf(object) === 'ValidatingAdmissionPolicy/clarion-secrets')
   const selector = setKeys('/spec/matchConstraints/namespaceSelector/matchLabels', [
     ['kubernetes.io/metadata.name', live.namespace],
   ])
@@ -123,14 +123,14 @@ function compareNamespace(live: Installed, base: Installed): readonly Difference
       severity: 'BreaksClients',
       message: `MetalLB runs in ${live.namespace}, and Clarion's manifest names ${base.namespace}: it would take over MetalLB's ClusterRoleBindings, replace none of its pods, and find no pool`,
       remedy: 'the kustomization keeps your namespace',
-      patches: policies.map((one) => patch(one, ...selector)),
+      patches: policies.map((policy) => patch(policy, ...selector)),
     },
   ]
 }
 
 function findFurtherWorkloads(live: Installed): readonly Difference[] {
   return live.workloads
-    .filter((one) => !one.isClarion && one !== findWorkload(live, one.role))
+    .filter((workload) => !workload.isClarion && workload !== findWorkload(live, workload.role))
     .map(({ object, role }) => ({
       why: 'WorkloadStays',
       severity: 'BreaksClients',

@@ -46,7 +46,7 @@ function followName(ours: Workload, name: string, { objects }: Installed): reado
   const rule = { apiGroups: ['apps'], resources: ['deployments'], resourceNames: [name], verbs: ['get'] }
   return [
     patch(ours.object, ...setVariable(ours, { name: 'METALLB_DEPLOYMENT', value: name })),
-    ...objects.filter((one) => nameOf(one) === 'Role/controller').map((role) => patch(role, set('/rules/-', rule))),
+    ...objects.filter((object) => nameOf(object) === 'Role/controller').map((role) => patch(role, set('/rules/-', rule))),
   ]
 }
 

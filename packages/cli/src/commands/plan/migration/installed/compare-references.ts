@@ -40,7 +40,7 @@ export function compareWebhooks(live: Installed, base: Installed, release: strin
 
 /** Where the API server cannot reach pods, people delete MetalLB's webhook configuration, or let the server ignore its failures. */
 export function compareFailurePolicy(live: Installed, base: Installed): readonly Difference[] {
-  const hooks = live.webhooks.flatMap((one) => hooksOfMetalLB(one, live.namespace))
+  const hooks = live.webhooks.flatMap((webhook) => hooksOfMetalLB(webhook, live.namespace))
   const isDisabled = live.workloads.some(({ flags }) => flags.get('webhook-mode') === 'disabled')
   const isDeleted = hooks.length === 0 && !isDisabled && live.objects.some(({ kind }) => kind === 'Service')
   if (!isDeleted && !hooks.some(({ failurePolicy }) => failurePolicy === 'Ignore')) return []
@@ -61,7 +61,7 @@ export function compareFailurePolicy(live: Installed, base: Installed): readonly
 /** Policies only add up. So the fix is one more policy, because a default-deny can remain when another one is deleted. */
 export function comparePolicies({ theirs, ours }: Pair, live: Installed, release: string | undefined): readonly Difference[] {
   const port = ours.main.ports.find(({ name }) => name === WEBHOOK_PORT_NAME)?.containerPort
-  const hasWebhook = live.webhooks.some((one) => hooksOfMetalLB(one, live.namespace).length > 0)
+  const hasWebhook = live.webhooks.some((webhook) => hooksOfMetalLB(webhook, live.namespace).length > 0)
   const servesToday = theirs.flags.get('webhook-mode') !== 'disabled'
   if (port === undefined || theirs.pod.hostNetwork === true || !(servesToday || hasWebhook)) return []
   const podSelector = theirs.object.spec.selector
@@ -123,16 +123,16 @@ function compareBinding(theirs: Binding, ours: Binding, live: Installed): readon
     ]
   const isAccount = ({ kind, name, namespace = live.namespace }: Binding['subjects'][number], names: readonly unknown[]) =>
     kind === 'ServiceAccount' && namespace === live.namespace && names.includes(name)
-  const lost = theirs.subjects.filter((one) => !isAccount(one, ROLES))
+  const lost = theirs.subjects.filter((subject) => !isAccount(subject, ROLES))
   if (lost.length === 0) return []
   const running = live.workloads.map(({ pod }) => pod.serviceAccountName)
   return [
     {
       why: 'OtherBinding',
-      severity: lost.some((one) => isAccount(one, running)) ? 'BreaksClients' : 'Warning',
+      severity: lost.some((subject) => isAccount(subject, running)) ? 'BreaksClients' : 'Warning',
       message: `Clarion's manifest would take over ${nameOf(theirs)}, so ${lost.map(({ kind, name }) => `${kind} ${show(name)}`).join(' and ')} would lose its permissions`,
       remedy: "the kustomization keeps these subjects, which then have Clarion's role",
-      patches: [patch(ours, ...lost.map((one) => set('/subjects/-', one)))],
+      patches: [patch(ours, ...lost.map((subject) => set('/subjects/-', subject)))],
     },
   ]
 }

@@ -44,8 +44,8 @@ export function buildKustomization(
   const stayOnCordon = speakers.map((ours) =>
     patch(ours.object, ...setVariable(ours, { name: 'CLARION_MOVE_ON_CORDON', value: 'false' })),
   )
-  const patches = [...stayOnCordon, ...differences.flatMap((one) => one.patches ?? [])]
-  const omitted = differences.flatMap((one) => one.omits ?? [])
+  const patches = [...stayOnCordon, ...differences.flatMap((difference) => difference.patches ?? [])]
+  const omitted = differences.flatMap((difference) => difference.omits ?? [])
   const byTarget = Map.groupBy(patches, ({ target }) => `${target.kind}/${target.name}`)
   for (const object of omitted) byTarget.delete(nameOf(object))
   const [, newName, newTag, digest] = IMAGE.exec(image ?? '') ?? []
@@ -65,7 +65,7 @@ function omitObject({ apiVersion, kind, metadata: { name } }: AnyObject): object
 
 /** Each operation takes one line of JSON. */
 function joinPatches(patches: readonly Patch[]): object {
-  const lines = patches.flatMap(({ operations }) => operations.map((one) => `- ${JSON.stringify(one)}\n`))
+  const lines = patches.flatMap(({ operations }) => operations.map((operation) => `- ${JSON.stringify(operation)}\n`))
   return { target: patches[0]?.target, patch: escapeLetters(lines.join('')) }
 }
 
@@ -86,8 +86,8 @@ export function buildSnapshot({ live, base, differences, frrK8s }: SourceChange)
     return toManifest(restored, { labels: Object.fromEntries(labels) })
   })
   const removed = frrK8s && isRemoved(frrK8s) ? frrK8s.bundled.map(withoutGenerated) : []
-  const changed = [...differences.flatMap((one) => one.changes ?? []), ...removed].map((one) =>
-    toManifest(one, { labels: one.metadata.labels, annotations: omit(one.metadata.annotations, LAST_APPLIED) }),
+  const changed = [...differences.flatMap((difference) => difference.changes ?? []), ...removed].map((object) =>
+    toManifest(object, { labels: object.metadata.labels, annotations: omit(object.metadata.annotations, LAST_APPLIED) }),
   )
   return { apiVersion: 'v1', kind: 'List', items: [...overwritten, ...changed] }
 }

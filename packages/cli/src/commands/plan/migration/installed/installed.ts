@@ -38,15 +38,15 @@ export interface Installed {
 }
 
 export function viewInstalled(namespace: string, found: readonly unknown[]): Installed {
-  const objects = found.map((one) => anyObject.parse(one))
+  const objects = found.map((object) => anyObject.parse(object))
   const ofKind = (pattern: RegExp) => objects.filter(({ kind }) => pattern.test(kind))
   return {
     namespace,
     objects,
-    workloads: ofKind(/^(Deployment|DaemonSet)$/).flatMap((one) => viewWorkload(workloadObject.parse(one)) ?? []),
-    bindings: ofKind(/RoleBinding$/).map((one) => binding.parse(one)),
-    webhooks: ofKind(/WebhookConfiguration$/).map((one) => webhookConfiguration.parse(one)),
-    policies: ofKind(/^NetworkPolicy$/).map((one) => networkPolicy.parse(one)),
+    workloads: ofKind(/^(Deployment|DaemonSet)$/).flatMap((object) => viewWorkload(workloadObject.parse(object)) ?? []),
+    bindings: ofKind(/RoleBinding$/).map((object) => binding.parse(object)),
+    webhooks: ofKind(/WebhookConfiguration$/).map((object) => webhookConfiguration.parse(object)),
+    policies: ofKind(/^NetworkPolicy$/).map((object) => networkPolicy.parse(object)),
   }
 }
 
@@ -60,13 +60,13 @@ function viewWorkload(object: WorkloadObject): Workload | undefined {
 }
 
 export function viewBase(): Installed {
-  const namespace = BASE_OBJECTS.map((one) => anyObject.parse(one)).find(({ kind }) => kind === 'Namespace')
+  const namespace = BASE_OBJECTS.map((object) => anyObject.parse(object)).find(({ kind }) => kind === 'Namespace')
   return viewInstalled(namespace?.metadata.name ?? '', BASE_OBJECTS)
 }
 
 /** If a role has several workloads, the one with the usual name counts. */
 export function findWorkload({ workloads }: Installed, role: Role): Workload | undefined {
-  const ofRole = workloads.filter((one) => one.role === role)
+  const ofRole = workloads.filter((workload) => workload.role === role)
   return ofRole.find(({ object }) => object.metadata.name === role) ?? ofRole[0]
 }
 
@@ -75,7 +75,7 @@ export const findLeading = (live: Installed): Workload | undefined =>
   findWorkload(live, 'speaker') ?? findWorkload(live, 'controller')
 
 export const findNamesake = <T extends AnyObject>(objects: readonly T[], wanted: AnyObject): T | undefined =>
-  objects.find((one) => nameOf(one) === nameOf(wanted))
+  objects.find((object) => nameOf(object) === nameOf(wanted))
 
 /** A live workload, and the one of the base that replaces it. */
 export interface Pair {

@@ -32,7 +32,7 @@ export function findOwner(workload: Workload, live: Installed): Owner {
   if (parent !== undefined) return { manager: 'other', name: `the operator of ${show(`${parent.kind}/${parent.name}`)}` }
   if (annotations['objectset.rio.cattle.io/owner-gvk']?.startsWith('k3s.cattle.io/'))
     return { manager: K3S, name: `${K3S} (the folder server/manifests)` }
-  const chart = live.objects.find((one) => installsRelease(one, releaseOf(workload), live.namespace))
+  const chart = live.objects.find((object) => installsRelease(object, releaseOf(workload), live.namespace))
   if (chart !== undefined) {
     const manager = chart.kind === 'HelmChart' ? K3S : 'k0s'
     return { manager, name: `${manager} (the source of ${nameOf(chart)})` }
@@ -68,8 +68,8 @@ export function compareOwner(owner: Owner, workload: Workload, live: Installed):
 /** The operator's source is built into it, so it has to stop. Its webhook server would overwrite Clarion's certificate. */
 function stopOperator({ object }: Workload, { objects, namespace }: Installed): Pick<Difference, 'remedy' | 'first' | 'undo'> {
   const deployments = objects.filter(({ kind, metadata }) => kind === 'Deployment' && metadata.name.includes('metallb-operator'))
-  const scale = (one: AnyObject, replicas: unknown) => ({
-    args: ['-n', namespace, 'scale', nameOf(one), `--replicas=${replicas}`],
+  const scale = (deployment: AnyObject, replicas: unknown) => ({
+    args: ['-n', namespace, 'scale', nameOf(deployment), `--replicas=${replicas}`],
   })
   const orphan = object.metadata.ownerReferences
     .filter(({ kind }) => kind === 'MetalLB')
@@ -77,7 +77,7 @@ function stopOperator({ object }: Workload, { objects, namespace }: Installed): 
   const stop = deployments.length > 0 ? 'the steps stop the operator, and' : 'scale the operator to 0 yourself, before the steps'
   return {
     remedy: `${stop} release the workloads from it; ${NEVER_UNINSTALL}`,
-    first: [...deployments.map((one) => scale(one, 0)), ...orphan],
-    undo: deployments.map((one) => scale(one, at(one, 'spec', 'replicas') ?? 1)),
+    first: [...deployments.map((deployment) => scale(deployment, 0)), ...orphan],
+    undo: deployments.map((deployment) => scale(deployment, at(deployment, 'spec', 'replicas') ?? 1)),
   }
 }

@@ -45,7 +45,8 @@ export async function readQueries(
   const objects: unknown[] = []
   const unread = new Map<string, string>()
   for (const [{ apiVersion, kind }, found] of answers) {
-    if ('objects' in found) objects.push(...found.objects.filter(isPlainObject).map((one) => ({ ...one, apiVersion, kind })))
+    if ('objects' in found)
+      objects.push(...found.objects.filter(isPlainObject).map((object) => ({ ...object, apiVersion, kind })))
     else if (found.status !== 404) unread.set(kind, found.failure)
   }
   return { objects, unread }
@@ -80,7 +81,7 @@ async function readQuery(client: Client, { apiVersion, kind, namespace, name }: 
   const path = `${group}${scope}/${kind.toLowerCase().replace(/y$/, 'ie')}s`
   const form = name === undefined ? 'PartialObjectMetadataList' : 'PartialObjectMetadata'
   const accept = isMetadataOnly ? `application/json;as=${form};g=meta.k8s.io;v=v1` : undefined
-  const request: Client['request'] = (one) => client.request({ ...one, accept })
+  const request: Client['request'] = (apiRequest) => client.request({ ...apiRequest, accept })
   if (name !== undefined) {
     const answer = await request({ method: 'GET', path: `${path}/${encodeURIComponent(name)}` })
     return answer.ok ? { objects: [answer.body] } : { failure: answer.message, status: answer.status }
@@ -88,6 +89,6 @@ async function readQuery(client: Client, { apiVersion, kind, namespace, name }: 
   // A server refuses a list for lack of permission even if the kind does not exist. Anybody may ask whether it does.
   const answer = await client.request({ method: 'GET', path: group })
   if (!answer.ok) return { failure: answer.message, status: answer.status }
-  const isServed = [at(answer.body, 'resources')].flat().some((one) => at(one, 'kind') === kind)
+  const isServed = [at(answer.body, 'resources')].flat().some((resource) => at(resource, 'kind') === kind)
   return isServed ? { status: undefined, ...(await readObjects({ request }, path)) } : { objects: [] }
 }

@@ -36,12 +36,14 @@ export function compareSets(compared: Comparison, inventory: Inventory, running:
   const { source, helm, objects, unread } = inventory
   const ofWorkloads = [...compared.differences, ...findAddedWorkloads(compared, running)]
   const differences = helm
-    ? [...ofWorkloads.filter((one) => !isInValues(one, helm)), ...compareValues(compared, helm)]
+    ? [...ofWorkloads.filter((difference) => !isInValues(difference, helm)), ...compareValues(compared, helm)]
     : ofWorkloads
   const comparison = { ...compared, differences }
   const next = listNextObjects(comparison)
   const { dropped, adopted } = findPruned(inventory, next, frrK8s)
-  const { lost = [], obsolete = [] } = Object.groupBy(dropped, (one) => (isObsolete(one, objects, frrK8s) ? 'obsolete' : 'lost'))
+  const { lost = [], obsolete = [] } = Object.groupBy(dropped, (object) =>
+    isObsolete(object, objects, frrK8s) ? 'obsolete' : 'lost',
+  )
   const deletions = source ? describeDeletions(source, compared.live.namespace, lost, adopted) : []
   return {
     ...compared,
@@ -51,9 +53,9 @@ export function compareSets(compared: Comparison, inventory: Inventory, running:
     helm,
     frrK8s,
     values: listValues(comparison, inventory),
-    reused: objects.filter((one) => findNamesake(next, one)),
+    reused: objects.filter((object) => findNamesake(next, object)),
     obsolete,
-    added: next.filter((one) => !unread.has(one.kind) && !findNamesake(objects, one)),
+    added: next.filter((object) => !unread.has(object.kind) && !findNamesake(objects, object)),
   }
 }
 
@@ -64,12 +66,12 @@ function findPruned(
 ): Record<'dropped' | 'adopted', readonly AnyObject[]> {
   if (source === undefined) return { dropped: [], adopted: [] }
   const { adopts = () => true } = source.tool
-  const hasOwnSteps = (one: AnyObject) => findNamesake(frrK8s?.bundled ?? [], one) !== undefined
-  const exposed = objects.filter((one) => isVital(one, source) && !isKept(one, source.tool) && !hasOwnSteps(one))
-  const isNext = (one: AnyObject) => findNamesake(next, one) !== undefined || helm?.ofParent.has(nameOf(one))
+  const hasOwnSteps = (object: AnyObject) => findNamesake(frrK8s?.bundled ?? [], object) !== undefined
+  const exposed = objects.filter((object) => isVital(object, source) && !isKept(object, source.tool) && !hasOwnSteps(object))
+  const isNext = (object: AnyObject) => findNamesake(next, object) !== undefined || helm?.ofParent.has(nameOf(object))
   return {
-    dropped: exposed.filter((one) => isInSource(one, source) && !isNext(one)),
-    adopted: exposed.filter((one) => !isInSource(one, source) && isNext(one) && adopts(one)),
+    dropped: exposed.filter((object) => isInSource(object, source) && !isNext(object)),
+    adopted: exposed.filter((object) => !isInSource(object, source) && isNext(object) && adopts(object)),
   }
 }
 
@@ -81,7 +83,7 @@ function isVital({ kind, metadata }: AnyObject, { tool }: Source): boolean {
 
 function isObsolete({ kind, metadata: { name } }: AnyObject, objects: readonly AnyObject[], frrK8s: FrrK8s | undefined): boolean {
   if (kind === 'Secret') return /^(frr-k8s-)?webhook-server-cert$/.test(name)
-  if (name === 'addresspools.metallb.io') return !objects.some((one) => one.kind === 'AddressPool')
+  if (name === 'addresspools.metallb.io') return !objects.some((object) => object.kind === 'AddressPool')
   return kind === CRD && name.endsWith('.frrk8s.metallb.io') && frrK8s === undefined
 }
 
@@ -116,7 +118,7 @@ export function protectObjects(
   namespace: string,
 ): readonly KubectlCall[] {
   if (keep === undefined) return []
-  return [...Map.groupBy(objects, (one) => writeKeep(one, keep))].map(([annotation, alike]) => ({
+  return [...Map.groupBy(objects, (object) => writeKeep(object, keep))].map(([annotation, alike]) => ({
     args: ['-n', namespace, 'annotate', '--overwrite', '--field-manager=migration', ...alike.map(nameForKubectl), annotation],
   }))
 }

@@ -77,7 +77,7 @@ export function listValues({ base, differences }: Comparison, { source, helm, ob
   const images = base.workloads.map(({ role }) => `${role}.image`).filter((path) => helm && readValue(helm, path))
   // Helm refuses to take over CRDs that are not in the release.
   const isForeign = (name: string) =>
-    source?.tool.name === 'Helm' && objects.some((one) => nameOf(one) === `${CRD}/${name}` && !isInSource(one, source))
+    source?.tool.name === 'Helm' && objects.some((object) => nameOf(object) === `${CRD}/${name}` && !isInSource(object, source))
   const crds = { 'crds.enabled': false, 'crds.clarion': !isForeign('addressclaims.clarion.dev') }
   return {
     'speaker.moveOnCordon': false,

@@ -61,7 +61,7 @@ function viewRecord({ version, chart, config, manifest }: z.output<typeof record
 /** The workload's label names its chart. A parent chart often copies the name and the version of its dependency, though. */
 function isRenderedBy({ name, version, dependencies }: z.output<typeof chartMetadata>, { metadata }: AnyObject): boolean {
   const label = `${name}-${version.replace('+', '_')}`
-  return metadata.labels['helm.sh/chart'] === label && !dependencies?.some((one) => one.name === name)
+  return metadata.labels['helm.sh/chart'] === label && !dependencies?.some((dependency) => dependency.name === name)
 }
 
 /** Helm writes `# Source: parent/charts/metallb/templates/speaker.yaml` above each object. A post-renderer can remove that. */

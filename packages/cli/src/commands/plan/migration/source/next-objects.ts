@@ -9,20 +9,22 @@ export const findFullName = ({ workloads }: Installed): string =>
 
 /** The chart has the objects of the base under other names, except for the namespace. */
 export function listNextObjects({ live, base, release, differences }: Comparison): readonly AnyObject[] {
-  const omitted = differences.flatMap((one) => one.omits ?? []).map(nameOf)
-  const patches = differences.flatMap((one) => one.patches ?? [])
+  const omitted = differences.flatMap((difference) => difference.omits ?? []).map(nameOf)
+  const patches = differences.flatMap((difference) => difference.patches ?? [])
   const nameInKustomization = ({ kind, metadata: { name } }: AnyObject): string => {
     if (kind === 'Namespace') return live.namespace
-    const operations = patches.flatMap((one) => (one.target.kind === kind && one.target.name === name ? one.operations : []))
+    const operations = patches.flatMap((patch) =>
+      patch.target.kind === kind && patch.target.name === name ? patch.operations : [],
+    )
     return String(operations.find(({ path }) => path === '/metadata/name')?.value ?? name)
   }
   const fullName = findFullName(live)
   const nameInChart = ({ metadata }: AnyObject): string =>
     metadata.name.replace(/^clarion-|^(?=(controller|speaker|pod-lister)$)/, `${fullName}-`).replace(/^.*:/, `${fullName}:`)
   return base.objects
-    .filter((one) => !omitted.includes(nameOf(one)) && (release === undefined || one.kind !== 'Namespace'))
-    .map((one) => {
-      const name = release === undefined ? nameInKustomization(one) : nameInChart(one)
-      return { ...one, metadata: { ...one.metadata, name, namespace: one.metadata.namespace && live.namespace } }
+    .filter((object) => !omitted.includes(nameOf(object)) && (release === undefined || object.kind !== 'Namespace'))
+    .map((object) => {
+      const name = release === undefined ? nameInKustomization(object) : nameInChart(object)
+      return { ...object, metadata: { ...object.metadata, name, namespace: object.metadata.namespace && live.namespace } }
     })
 }

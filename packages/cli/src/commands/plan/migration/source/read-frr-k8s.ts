@@ -54,8 +54,8 @@ export async function readFrrK8s(
   const runsSessions = speaker?.env.get('METALLB_BGP_TYPE') === 'frr-k8s' && Boolean(facts.config.bgp?.peers.length)
   const configurations = await readFrrConfigurations(client)
   if ('failure' in configurations) return { unread: runsSessions ? [`frr-k8s' sessions: ${configurations.failure}`] : [] }
-  const { generated = [], handwritten = [] } = Object.groupBy(configurations, (one) =>
-    one.node !== undefined && one.namespace === namespace ? 'generated' : 'handwritten',
+  const { generated = [], handwritten = [] } = Object.groupBy(configurations, (configuration) =>
+    configuration.node !== undefined && configuration.namespace === namespace ? 'generated' : 'handwritten',
   )
   if (!runsSessions && handwritten.length === 0) return { unread: [] }
   const { objects, unread } = await readParts(client, namespace, listNextObjects(compared))
@@ -64,7 +64,7 @@ export async function readFrrK8s(
   const frrK8s = {
     namespace,
     podLabels: daemonSet ? workloadObject.parse(daemonSet).spec.selector.matchLabels : USUAL_POD_LABELS,
-    bundled: isBundled ? objects.filter((one) => comesWithMetalLB(one, inventory)) : [],
+    bundled: isBundled ? objects.filter((object) => comesWithMetalLB(object, inventory)) : [],
     generated,
     handwritten,
     runsSessions,
@@ -89,8 +89,8 @@ async function readParts(
 ): Promise<{ readonly objects: readonly AnyObject[]; readonly unread: readonly string[] }> {
   const listed = await readQueries(client, queryParts(namespace), { isMetadataOnly: true })
   const named = listed.objects
-    .map((one) => anyObject.parse(one))
-    .filter((one) => /frr-?k8s/.test(one.metadata.name) && !findNamesake(ofMetalLB, one))
+    .map((object) => anyObject.parse(object))
+    .filter((object) => /frr-?k8s/.test(object.metadata.name) && !findNamesake(ofMetalLB, object))
   // frr-k8s fills its empty Secret again, so the way back does not need the content.
   const { secrets = [], others = [] } = Object.groupBy(named, ({ kind }) => (kind === 'Secret' ? 'secrets' : 'others'))
   const whole = await readQueries(
@@ -98,7 +98,7 @@ async function readParts(
     others.map(({ apiVersion, kind, metadata }) => ({ apiVersion, kind, ...metadata })),
   )
   return {
-    objects: [...whole.objects.map((one) => anyObject.parse(one)), ...secrets],
+    objects: [...whole.objects.map((object) => anyObject.parse(object)), ...secrets],
     unread: [...listed.unread, ...whole.unread].map(([kind, why]) => `frr-k8s' ${kind} objects: ${why}`),
   }
 }

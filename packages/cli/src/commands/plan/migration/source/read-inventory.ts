@@ -31,11 +31,11 @@ export async function readInventory(client: Client, comparison: Comparison): Pro
   const source = marked && (await mayPrune(client, marked)) ? marked : undefined
   const vital = source === undefined ? [] : queryVitalKinds(live.namespace)
   const added = listNextObjects(comparison)
-    .filter(({ kind }) => !vital.some((one) => one.kind === kind))
+    .filter(({ kind }) => !vital.some((object) => object.kind === kind))
     .map(({ apiVersion, kind, metadata: { name, namespace } }) => ({ apiVersion, kind, name, namespace }))
   const { objects, unread } = await readQueries(client, [...vital, ...added], { isMetadataOnly: true })
   const helm = source?.tool.name === 'Helm' ? await readHelmRelease(client, source, workload) : undefined
-  return { source, helm, objects: objects.map((one) => anyObject.parse(one)), unread }
+  return { source, helm, objects: objects.map((object) => anyObject.parse(object)), unread }
 }
 
 const queryVitalKinds = (namespace: string): readonly Query[] => [
@@ -62,7 +62,7 @@ async function mayPrune(client: Client, { tool, name, namespace }: Source): Prom
 async function readHelmRelease(client: Client, source: Source, workload: AnyObject): Promise<HelmRelease | undefined> {
   const query = { labelSelector: `owner=helm,status!=superseded,name=${source.name}` }
   const namespaces = [source.namespace, workload.metadata.labels['helm.toolkit.fluxcd.io/namespace']]
-  for (const namespace of namespaces.filter((one) => one !== undefined)) {
+  for (const namespace of namespaces.filter((name) => name !== undefined)) {
     const path = withQuery(`/api/v1/namespaces/${encodeURIComponent(namespace)}/secrets`, query)
     const answer = await client.request({ method: 'GET', path })
     const secrets = answer.ok ? at(answer.body, 'items') : undefined

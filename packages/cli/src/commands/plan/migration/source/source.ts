@@ -69,7 +69,7 @@ export function isInSource({ metadata }: AnyObject, source: Source): boolean {
 export function isKept({ metadata }: AnyObject, { keep }: Tool): boolean {
   if (keep === undefined) return false
   const options = metadata.annotations[keep.key]?.split(',') ?? []
-  return options.some((one) => one.trim() === keep.value)
+  return options.some((option) => option.trim() === keep.value)
 }
 
 /** Returns the argument of `kubectl annotate`. Other options in the same annotation stay. */

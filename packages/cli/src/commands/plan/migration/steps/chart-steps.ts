@@ -61,7 +61,7 @@ function listHelmSteps(change: SourceChange, name: string, helm: HelmRelease, co
     : upgradeRelease(helm, upgrade, [...settings, files.chart.path])
   const wayBack = {
     restore: back,
-    restoreHeld: step(back.text, ...back.commands.map((one) => `${one} ${toCommand(['--set', holdSpeakers(helm)])}`)),
+    restoreHeld: step(back.text, ...back.commands.map((command) => `${command} ${toCommand(['--set', holdSpeakers(helm)])}`)),
     endHold: step('The last command ends OnDelete.', ...back.commands),
   }
   const notes = `Keep the values of --set-json for later upgrades. ${CORDON}${tellObsolete(change)}`

@@ -56,7 +56,10 @@ export function commandsFor(change: SourceChange, { kubeconfig, context, lbClass
     helm: (...args) => helm('-n', source?.namespace ?? live.namespace, ...args),
     clarion,
     call,
-    clearWay: optionalStep('Apply the fixes that must come first.', differences.flatMap((one) => one.first ?? []).map(call)),
+    clearWay: optionalStep(
+      'Apply the fixes that must come first.',
+      differences.flatMap((difference) => difference.first ?? []).map(call),
+    ),
     awaitRollout: step('Wait for the rollout.', ...rollouts),
     awaitClarion: step('Check that the change has arrived, and wait for the rollout.', ...checks, ...rollouts),
     // `leave` fails while Clarion's controller leads, so the line deletes nothing if an earlier step has failed.

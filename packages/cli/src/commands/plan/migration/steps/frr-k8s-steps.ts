@@ -124,7 +124,7 @@ export function restoreMetalLB(
     // The hold ends in the same step, so that it cannot end after a node has failed.
     step(
       `Replace the speakers node by node. Each line names a node and its routers, so correct the lines if these have changed. ${IF_STUCK} ${endHold.text}`,
-      ...webhooks.map((one) => commands.kubectl('-n', frrK8s.namespace, 'rollout', 'status', nameOf(one), TIMEOUT)),
+      ...webhooks.map((webhook) => commands.kubectl('-n', frrK8s.namespace, 'rollout', 'status', nameOf(webhook), TIMEOUT)),
       ...defineHandBack(frrK8s, speakers, commands),
       ...frrK8s.nodes.map(({ name, routers }) => toCommand(['hand_back', name, ...routers])),
       ...endHold.commands,

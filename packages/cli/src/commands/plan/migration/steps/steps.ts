@@ -29,7 +29,7 @@ const RENDERED = 'clarion-rendered.yaml'
 export function listSteps(change: SourceChange, options: StepOptions): Steps {
   const commands = commandsFor(change, options)
   const { steps, stepsBack } = (change.release === undefined ? listManifestSteps : listChartSteps)(change, commands, options)
-  const undo = change.differences.flatMap((one) => one.undo ?? []).map(commands.call)
+  const undo = change.differences.flatMap((difference) => difference.undo ?? []).map(commands.call)
   return {
     steps: [
       ...listPreparations(change, options),
@@ -91,7 +91,7 @@ function listKubectlSteps(change: SourceChange, commands: Commands): Steps {
   const speaker = findWorkload(live, 'speaker')?.object
   const restore = step(
     'Restore MetalLB.',
-    ...addedWebhooks.map((one) => kubectl('delete', '--ignore-not-found', nameOf(one))),
+    ...addedWebhooks.map((webhook) => kubectl('delete', '--ignore-not-found', nameOf(webhook))),
     kubectl('apply', '-f', SNAPSHOT),
     ...Array.from(byLabel, ([label, alike]) =>
       kubectl('-n', live.namespace, 'label', '--overwrite', ...alike.map(nameOf), label),
