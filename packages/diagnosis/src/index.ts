@@ -2,7 +2,7 @@
  * Reads a cluster, and finds what is wrong with it. `doctor`, `explain` and the page choose a scope, and render the result.
  *
  *     evidence/    gathers: objects, speakers, this machine, connections
- *     checks/      judges: table.ts has every check, with the causes that explain its findings
+ *     checks/      evaluates: table.ts has every check, with the causes that explain its findings
  *     verdict.ts   sums up, and lists what was not tested
  *
  * examine.ts and explain/ are the scopes of the two commands. Below the evidence lie connect/, prediction/, feed/, reports/ and cluster/.

@@ -1,6 +1,6 @@
 /**
  * The verdicts that `explain`, `doctor` and the page show. Objects and speakers can prove that a Service fails. Only a connection can prove
- * that it works, and connect/classify-trial.ts judges those.
+ * that it works, and connect/classify-trial.ts classifies those.
  */
 import { countOf } from '@clarion/ui'
 import { isProblem } from './checks/finding.ts'
@@ -16,7 +16,7 @@ import { type Explanation, usesLayer2 } from './reports/explanation.ts'
 const fails = (message: string): Verdict => ({ outcome: 'Fails', message })
 const cannotTell = (message: string): Verdict => ({ outcome: 'CannotTell', message })
 
-/** Judges a Service without a connection. `problem` is one from which it suffers, and `cause` one that can leave it without IP or owner. */
+/** Evaluates a Service without a connection. `problem` is one from which it suffers, and `cause` one that can leave it without IP or owner. */
 export function evaluateService(explanation: Omit<Explanation, 'verdict'>, cause?: string, problem = cause): Verdict {
   const { service, addresses, decision, announcement, bgp } = explanation
   if (addresses.length === 0)

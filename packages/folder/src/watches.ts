@@ -4,7 +4,7 @@ import type { Clock } from '@clarion/program/clock'
 import { messageOf } from '@clarion/program/error-of'
 import type { FolderLog } from './folder-options.ts'
 
-/** Waits until some paths have been quiet for `quiet`, but not longer than `patience`, then reports all at once. In ms. */
+/** Waits until some paths have been quiet for `quiet`, but not longer than `maxDelay`, then reports all at once. In ms. */
 export interface Pace {
   readonly quiet: number
   readonly maxDelay: number

@@ -118,7 +118,7 @@ export function withOverrides(saved: SavedClaim, overrides: readonly string[]): 
 
 /**
  * Notes a move on the claim of an address, whoever holds it, or removes the move. An address without a claim gets one that has no holder,
- * and so rests.
+ * and so is in cooldown.
  */
 export async function writeMove(client: Client, { address, pool, move }: ClaimView): Promise<ApiAnswer> {
   const kind = 'AddressClaim'

@@ -145,7 +145,7 @@ function openLedger({ netbox, plan, clusterIds, keptBefore }: PassFacts): Ledger
   }
 }
 
-/** An address stays with its last Services, until a person describes it anew: it may be a printer's then. */
+/** An address stays with its last Services, until a person describes it again: it may be a printer's then. */
 function keepAddress(record: IpRecord, held: Stretch | undefined, before: KeptEntry | undefined): Span & KeptEntry {
   const { clusterId, services } = readWriting(record)
   const why = clusterId === undefined ? `recorded for ${record.name}` : `kept for the data of record ${record.id}`

@@ -15,7 +15,7 @@ export interface LocalEnd {
   readonly local: Ip
   /** The interface of a link-local address, or the VRF. */
   readonly device: string | undefined
-  /** A device that is made anew has another index, and needs new sockets. */
+  /** A device that is created again has another index, and needs new sockets. */
   readonly deviceIndex?: number | undefined
 }
 

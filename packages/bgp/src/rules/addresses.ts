@@ -33,7 +33,7 @@ export function unnumberedLink(config: PeerConfig, links: readonly Link[]): Link
 
 const linkLocalOf = (link: Link): Ip | undefined => link.addresses.find(({ ip }) => isLinkLocal(ip))?.ip
 
-/** A device that is made anew keeps its name and gets another index. Sockets stay bound to the old one. */
+/** A device that is created again keeps its name and gets another index. Sockets stay bound to the old one. */
 export const indexOfDevice = (device: string | undefined, links: readonly Link[]): number | undefined =>
   links.find(({ name }) => name === device)?.index
 

@@ -53,7 +53,7 @@ export interface FamilyReport {
   readonly resting: Count
   /** Reserved or excluded, and not used. */
   readonly reserved: Count
-  /** Available to every Service; in the end also resting ones, unless the cool-down is strict. */
+  /** Available to every Service; in the end also addresses in cooldown, unless the cooldown is strict. */
   readonly free: Count
 }
 
@@ -138,7 +138,7 @@ function tabulatePools(reports: readonly PoolReport[], wide: boolean, paint: Pai
   return table(wide ? [...HEAD, 'ADDRESSES'] : HEAD, rows)
 }
 
-/** Used `#`, reserved `=`, resting `~`. A single address of many is visible too. The percentage is that of the addresses that are not free. */
+/** Used `#`, reserved `=`, in cooldown `~`. A single address of many is visible too. The percentage counts what is not free. */
 function drawBar({ used, reserved, resting, free, size }: FamilyReport, paint: Paint): string {
   let [bar, sum] = ['', 0]
   for (const [sign, count] of Object.entries({ '#': Number(used), '=': Number(reserved), '~': Number(resting) })) {

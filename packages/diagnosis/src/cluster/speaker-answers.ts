@@ -129,7 +129,7 @@ export const namesOwner = ({ owner, holders = [] }: OwnerState, node: string | n
   owner === node || holders.some((linkOwner) => linkOwner.node === node)
 
 /**
- * Nodes in two routed subnets elect one holder on each LAN, and clients ask only on the LAN of the address's subnet. So a report from
+ * Nodes in two routed subnets elect one link owner on each LAN, and clients ask only on the LAN of the address's subnet. So a report from
  * outside does not count while one of the `answering` nodes is inside.
  */
 export const isFromOtherSubnet = ({ address, inSubnet }: OwnerState, answering: readonly OwnerState[]): boolean =>

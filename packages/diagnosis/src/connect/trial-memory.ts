@@ -10,7 +10,7 @@ const LONGEST_PAUSE_MS = 60_000
 
 type TryServices = (views: readonly ServiceView[]) => Promise<readonly (Trial | Untried)[]>
 
-/** A Service with another IP or other ports is tried anew. */
+/** A Service with another IP or other ports is tried again. */
 const identify = ({ key, ips, ports }: ServiceView): string => [key, ips, ports].join(' ')
 
 /** More connections would reach a port that works, or feed a rate limit. */

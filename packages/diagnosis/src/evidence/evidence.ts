@@ -1,5 +1,5 @@
 /**
- * Gathers everything that the checks judge, in three steps. A field that a step has not filled says why.
+ * Gathers everything that the checks evaluate, in three steps. A field that a step has not filled says why.
  *
  *     survey       objects and the speakers' reports          the page follows them
  *     inspection   further objects, and the pods' own words   the page repeats it from time to time
@@ -148,7 +148,7 @@ async function readMarkingRole(client: ApiClient): Promise<Inspection['markingRo
   return answer.ok || answer.status === 404 ? { exists: answer.ok } : { failure: answer.message }
 }
 
-/** Behind a firewall that drops, the call would outlast our client's patience. */
+/** Behind a firewall that drops, the call would outlast our client's timeout. */
 export const WEBHOOK_SECONDS = 5
 
 /** Only the API server knows whether it reaches the webhook. A dry run makes it call, and stores nothing. */

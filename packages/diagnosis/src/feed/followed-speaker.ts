@@ -162,7 +162,7 @@ function stateOf<T>(read: Read<T>): T {
   return read.state
 }
 
-/** `/state` shows only the last move of each address, and only if it names the former holder. */
+/** `/state` shows only the last move of each address, and only if it names the former link owner. */
 function convertState(state: SpeakerState): OwnersLine {
   const { apiVersion, at, node, addresses } = state
   const moves = addresses.items.flatMap(({ address, service, member, since, because }) =>

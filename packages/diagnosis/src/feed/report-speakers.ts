@@ -100,7 +100,7 @@ function isDeletion({ service, because }: AddressMove, { facts, unread }: Cluste
   return !unread.has('Service') && !facts.services.has(service) && !CAUSED_BY_NODE.has(because)
 }
 
-/** A node that is cut off takes all addresses. Nothing has moved if their holder is still among the others, and has never stopped. */
+/** A node that is cut off takes all addresses. Nothing has moved if their link owner is still among the others, and has never stopped. */
 function isMoveToIsland(
   { address, from, to, at }: AddressMove,
   heard: ReadonlyMap<string, Testimony>,

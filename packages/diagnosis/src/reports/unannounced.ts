@@ -50,7 +50,7 @@ function describeNodeless({ key }: ServiceView, { connection: { facts } }: Unann
 function describeUnadvertised(view: ServiceView, { connection, config }: UnannouncedContext): Words {
   const pool = config && poolOfAll(view, config.pools)?.name
   if (config === undefined || pool === undefined || config.l2Advertisements.some(({ pools }) => pools.has(pool))) return {}
-  // Without the permission to list BGPPeers, the BGPAdvertisements are not judged, so neither kind can be blamed.
+  // Without the permission to list BGPPeers, the BGPAdvertisements are not validated, so neither kind can be blamed.
   if (config.bgp === undefined && connection.facts.config.bgp?.advertisements.length) return {}
   const { by, others = [] } = coverage(view, pool, config) ?? {}
   if (by === 'None' && others.length > 0)

@@ -143,7 +143,7 @@ export function viewClaim({ metadata, spec, status }: AddressClaimObject): Claim
   return withRestoreNotes(view, metadata.annotations)
 }
 
-/** A rest without an end is over. */
+/** A cooldown without an end is over. */
 function cooldownOf({ since = 0, restingFor, restsUntil = 0, restored }: AddressClaimObject['status']): Cooldown {
   return {
     for: restingFor && serviceKey(restingFor.namespace, restingFor.name),
@@ -228,7 +228,7 @@ export function releasingPatch({ holders }: ClaimView, effect: MarkReleasing, no
   }
 }
 
-/** The merge patch that lays it to rest; uid and resourceVersion are preconditions. Services that could share it before may get it back. */
+/** The merge patch that starts its cooldown; uid and resourceVersion are preconditions. Services that could share it before may get it back. */
 export function cooldownPatch(claim: ClaimView, { cooldown }: StartCooldown, now: number): PlainObject {
   return startCooldownPatch(claim, { ...cooldown, since: now })
 }

@@ -157,7 +157,7 @@ export function choiceBackup({ name, spec }: Pick<ReservationView, 'name' | 'spe
 
 const choice = z.object({ chosen: z.array(z.string()).max(2 * MAX_CHOSEN) })
 
-/** A copy of the object with another name or another fromPool chooses anew. */
+/** A copy of the object with another name or another fromPool chooses again. */
 function restoredChoice({ metadata: { name, annotations }, spec }: AddressReservationObject): readonly string[] {
   const chosen = readBackup(annotations[BACKUP], choice)?.chosen ?? []
   return annotations[BACKUP] === choiceBackup({ name, spec }, chosen) ? chosen : []

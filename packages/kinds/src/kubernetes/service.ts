@@ -165,7 +165,7 @@ export function viewStatus({ status }: Pick<ServiceObject, 'status'>): StatusVie
   }
 }
 
-/** One without its time, or with an unknown status, counts as none, and is written anew. */
+/** One without its time, or with an unknown status, counts as none, and is written again. */
 function viewCondition(conditions: ServiceObject['status']['conditions'], wanted: ConditionType): ConditionView | undefined {
   const ours = conditions.find(({ type }) => type === wanted)
   if (ours === undefined || !ours.lastTransitionTime) return undefined

@@ -19,7 +19,7 @@ const BUSY_FOR_MS = 30_000
 const WHILE_BUSY: Spacing = { first: 500, longest: 4_000 }
 
 export interface ClientOptions extends TransportOptions {
-  /** It repeats a request after a 429. The controller and the speakers do not need that, because they plan each request anew. */
+  /** It repeats a request after a 429. The controller and the speakers do not need that, because they plan each request again. */
   readonly waitsIfBusy?: boolean | undefined
 }
 
@@ -110,7 +110,7 @@ export class ApiClient {
 
   /**
    * Milliseconds since the epoch: our own time, unless the server's clock differs much from it. The server's clock wins because it
-   * sets the creation times from which the waits of a restore count, and judges the webhooks' certificate.
+   * sets the creation times from which the waits of a restore count, and validates the webhooks' certificate.
    */
   serverNow(): number {
     const own = this.#wallNow()

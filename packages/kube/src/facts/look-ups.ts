@@ -78,7 +78,7 @@ export interface SliceLookUpOptions {
   readonly client: Pick<ApiClient, 'request'>
   readonly store: () => Pick<ObjectStore<unknown>, 'put' | 'duringLookUp'>
   readonly clock: Clock
-  /** Reads all slices anew. */
+  /** Reads all slices again. */
   readonly relist: () => void
 }
 

@@ -35,7 +35,7 @@ import { known, type Performing, writeWithLease } from './performing.ts'
 
 /** Does one effect at the API server. The server's answer is known at once, before the watch reports it. */
 export async function perform(effect: Effect, on: Performing): Promise<Outcome> {
-  // A former leader drops its reports, because the next leader writes all of them anew.
+  // A former leader drops its reports, because the next leader writes all of them again.
   const report = (object: string, more?: Partial<Report>): Report => ({
     object,
     effect: effect.do,

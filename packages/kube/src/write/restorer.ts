@@ -25,7 +25,7 @@ export class Restorer {
   readonly #leads: () => boolean
   readonly #kept = new Map<string, Kept>()
   readonly #gone = new Set<string>()
-  /** The last version of objects that did not look intact. It may be a step of our own writes, so it is judged again after the pause. */
+  /** The last version of objects that did not look intact. It may be a step of our own writes, so it is evaluated again after the pause. */
   readonly #doubted = new Map<string, unknown>()
   #isWatching = false
   #onUnkept: (object: unknown) => void = () => {}

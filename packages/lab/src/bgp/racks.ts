@@ -1,7 +1,7 @@
 /**
  * Two racks beside the LAN of a BgpCluster, which stays the management network. Both routers also have the address fe80::1.
  *
- *     BIRD  198.19.1.1 ── rack-bird ── a card of a node, with 198.19.1.11 for n1
+ *     BIRD  198.19.1.1 ── rack-bird ── a NIC of a node, with 198.19.1.11 for n1
  *     FRR   198.19.2.1 ── rack-frr
  */
 import { writeFileSync } from 'node:fs'

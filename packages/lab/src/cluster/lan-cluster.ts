@@ -55,7 +55,7 @@ export interface LanCluster {
   /** The node from the view of the others: by its cable to the cluster network, if there is one. */
   member(node: Host): Host
   speaker(node: Host): Program
-  /** Resolves when any node has announced the address. A better candidate may take a new one from its first holder. */
+  /** Resolves when any node has announced the address. A better candidate may take a new one from its first link owner. */
   announced(ip: string): Promise<unknown>
   /** Starts the node's speaker, which must not run; resolves when it has joined the others. */
   start(node: Host, dist?: string): Promise<void>

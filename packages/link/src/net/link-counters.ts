@@ -13,7 +13,7 @@ export type OpenLinkCounters = () => LinkCounters
 
 /** The kernel writes this file without the RTNL lock, which RTM_GETLINK would wait for. A line begins with `name: bytes packets`. */
 const COUNTERS = '/proc/self/net/dev'
-/** The kernel makes only the lines that are read, and a node's cards mostly stand before the hundreds of links of its pods. */
+/** The kernel makes only the lines that are read, and a node's NICs mostly stand before the hundreds of links of its pods. */
 const PIECE_BYTES = 2_048
 
 export const openLinkCounters: OpenLinkCounters = () => {

@@ -43,7 +43,7 @@ export function memorySocket(link: Link, options: PacketSocketOptions, port: Mem
   }
   const groups = new Set<Mac>([BROADCAST_MAC, ALL_IPV6_NODES])
   let filter: GroupFilter | undefined
-  /** Like a card and the kernel's filter; a card may receive more than it should. */
+  /** Like a NIC and the kernel's filter; a NIC may receive more than it should. */
   const hears = ({ bytes }: Pick<FrameFacts, 'bytes'>) => {
     const toGroup = (u8(bytes, 0) & 1) === 1 // IEEE 802 §8.2: the I/G bit
     if (!toGroup) return true

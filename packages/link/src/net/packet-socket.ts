@@ -59,7 +59,7 @@ export interface PacketSocket {
   /** undefined: everything of the EtherType passes. */
   match(match: FrameMatch | undefined): void
   /**
-   * Makes the card accept frames to this group too: by default it accepts those to its own MAC and to all. A solicited-node group of IPv6
+   * Makes the NIC accept frames to this group too: by default it accepts those to its own MAC and to all. A solicited-node group of IPv6
    * is joined like by other programs, so that the kernel reports it to switches (MLD), which forward only reported groups to this port.
    * It returns at once, and onJoined gets the outcome.
    */

@@ -101,7 +101,7 @@ function refusal(link: Link, exclude: readonly NamePattern[], vrfs: ReadonlySet<
   return link.mac === NO_MAC ? 'LinkHasNoMac' : undefined
 }
 
-/** A VRF has no route to the pods unless the operator has made one, so its card must not draw clients away from another card. */
+/** A VRF has no route to the pods unless the operator has made one, so its NIC must not draw clients away from another NIC. */
 function whyOnlyByName(link: Link, vrfs: ReadonlySet<number>, avoidsPods: boolean): LinkRefusal | undefined {
   if (link.master !== undefined && vrfs.has(link.master)) return 'LinkInVrf'
   return avoidsPods && POD_NETWORKS.test(link.name) ? 'LinkOfPodNetwork' : undefined
@@ -112,7 +112,7 @@ const hasDefaultPatterns = (exclude: readonly NamePattern[]): boolean =>
   DEFAULT_EXCLUDE.every(({ source }) => exclude.some((pattern) => typeof pattern !== 'function' && pattern.source === source))
 
 /**
- * Returns all but one of a card and its children. Heartbeats cannot choose among them, because a child does not hear its parent. The card
+ * Returns all but one of a NIC and its children. Heartbeats cannot choose among them, because a child does not hear its parent. The NIC
  * answers unless a macvlan has the node's address. An ipvlan gets only packets for its own addresses, and a macvtap belongs to a guest.
  */
 function findSecondLinks(links: readonly Link[]): readonly Link[] {

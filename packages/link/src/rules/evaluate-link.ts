@@ -52,7 +52,7 @@ export const hasAddress = ({ addresses }: Link): boolean => addresses.some(({ ip
 
 export const hasIpv4 = ({ addresses }: Link): boolean => addresses.some(({ ip }) => familyOf(ip) === 'ipv4')
 
-/** A card with IPv6 has at least a link-local address. */
+/** A NIC with IPv6 has at least a link-local address. */
 export const lacksIpv6 = ({ addresses }: Link): boolean => addresses.every(({ ip }) => familyOf(ip) === 'ipv4')
 
 /**

@@ -33,10 +33,10 @@ export interface Link extends IpSettings {
   readonly master: number | undefined
   /** Index of the link it stands on (VLAN, macvlan, ipvlan), or of its other end (veth), in this network namespace. */
   readonly parent: number | undefined
-  /** The type of `ip link add … type`: vlan, macvlan, bond, veth. Undefined for a card. */
+  /** The type of `ip link add … type`: vlan, macvlan, bond, veth. Undefined for a NIC. */
   readonly kind: string | undefined
   readonly mtu: number
-  /** A bond needs up to this time to notice that one of its cards has failed. */
+  /** A bond needs up to this time to notice that one of its NICs has failed. */
   readonly bondDelayMs?: number
   /** The routing table of a VRF. */
   readonly vrfTable?: number | undefined

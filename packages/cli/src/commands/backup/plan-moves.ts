@@ -1,6 +1,6 @@
 /**
  * Plans a late restore: the moves that give Services the addresses of the backup, although they have others by now. The controller's rules
- * for moves are rehearsed, and a Service that would not arrive is taken out, until all others do.
+ * for moves are simulated, and a Service that would not arrive is taken out, until all others do.
  */
 
 import type { ClusterFacts } from '@clarion/cluster'

@@ -1,5 +1,5 @@
 /**
- * Asks the planner whether each Service gets back the address that it has in a backup. The rehearsal begins five minutes after the
+ * Asks the planner whether each Service gets back the address that it has in a backup. The simulation begins five minutes after the
  * restore, when other Services can take an address. Then a stand-in arrives for each Service that does not exist yet.
  */
 
@@ -45,11 +45,11 @@ export interface Backup {
 
 export interface SimulatedRestore {
   readonly predictions: readonly AddressPrediction[]
-  /** The addresses at the end of the rehearsal. */
+  /** The addresses at the end of the simulation. */
   readonly index: AddressIndex
 }
 
-/** One Service of the backup at the end of the rehearsal. */
+/** One Service of the backup at the end of the simulation. */
 interface Simulated extends RestoreContext {
   readonly view: ServiceView
   /** Its addresses in the backup. */

@@ -9,7 +9,7 @@ export interface SideEffect {
   readonly message: string
 }
 
-/** Compares the rehearsals without the moves and with them. `moved` are the Services that the moves name. */
+/** Compares the simulations without the moves and with them. `moved` are the Services that the moves name. */
 export function findSideEffects(
   services: Iterable<ServiceKey>,
   moved: ReadonlySet<ServiceKey>,

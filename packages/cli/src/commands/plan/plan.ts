@@ -1,5 +1,5 @@
 /**
- * `clarion plan`: the manifests that an API server would accept are laid over the cluster (overlay.ts), the controller is rehearsed on the
+ * `clarion plan`: the manifests that an API server would accept are laid over the cluster (overlay.ts), the controller is simulated on the
  * result (predict/), and each Service is compared with its present state (compare.ts). Without manifests the change is the move from
  * MetalLB (migration/), whose workloads and set of objects are compared with Clarion's.
  */

@@ -74,7 +74,7 @@ async function warnOfKind({ kind, plural, versions }: ServedKind, read: Read, li
   const unknown = typeof comparison === 'string' ? [] : comparison.unknownFields
   const warnings: string[] = []
   for (const version of versions) {
-    // Clarion writes each status anew.
+    // Clarion writes each status again.
     const fields = unknown.filter((path) => path.startsWith(`${version} `) && !path.startsWith(`${version} status`))
     if (fields.length === 0 && !unknown.includes(version)) continue
     const objects = await list(version, plural)
