@@ -23,7 +23,7 @@ interface Connection extends Pick<ControllerHost, 'cluster' | 'client' | 'wallNo
   readonly lead?: Leader
   /** Asks the API server whether the bearer of this token may read the metrics. */
   readonly review?: (token: string) => Promise<MetricsReview>
-  /** Releases the Lease, after the writes in progress have ended. */
+  /** Stops leading and waits for the writes in progress. Then releases the Lease, unless an unanswered write may still be applied. */
   readonly releaseLease: () => Promise<void>
   /** Returns `LeaseNotReached` for the readiness probe after several requests for the Lease in a row have failed. */
   readonly checkLease: () => readonly string[]

@@ -1,6 +1,6 @@
 /**
  * Narrows advertisements that stay in force after their deletion, because their CRD may have been deleted by mistake (keep-config.ts). They
- * protect the addresses that were in use then, and nothing else: an advertisement for all pools must not announce a pool that comes later.
+ * stay only for the pools of addresses that were in use then: an advertisement for all pools must not announce a pool that comes later.
  */
 import type { Ip } from '@clarion/inet'
 import type { PoolView } from '../facts.ts'

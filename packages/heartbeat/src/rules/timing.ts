@@ -280,7 +280,7 @@ export const LINK_CONCLUSION_LASTS_MS = 10_000
 
 // Conflicts
 
-/** An address is checked this long after a takeover: all announcements were sent by then, and the last owner has stopped. */
+/** An address is checked this long after a takeover: the last owner has stopped, and only rate limits can have delayed announcements. */
 export const CHECK_TAKEN_AFTER_MS = 5_000
 /** An address is checked this long after another machine has claimed it: in a planned move that is the next owner. */
 export const CHECK_LAN_CLAIM_AFTER_MS = 1_000

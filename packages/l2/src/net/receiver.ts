@@ -27,7 +27,7 @@ export type ResponderDrop =
   | AnswerDrop
   | NdpFrameDrop
   | NdpAnswerDrop
-  | 'arp-link-without-carrier' // The frame came before the carrier event, or before the speaker has rejoined.
+  | 'arp-link-without-carrier' // The frame came before the carrier event, or the link counts as down while gossip has no address.
   | 'ndp-link-without-carrier'
   | 'arp-answer-not-sent' // the kernel refused the answer
   | 'ndp-answer-not-sent'

@@ -1,7 +1,7 @@
 /**
  * The only place in this package that decides to announce an address again. The election, rivals, verification and gossip only say that
- * clients may have cached a wrong MAC. While a foreign host is known to have the address, it is announced again only if its pool has the
- * policy `defend`.
+ * clients may have cached a wrong MAC. While a foreign host is known to have the address, this class announces it again only if its pool
+ * has the policy `defend`. The responder's own announcements, such as the periodic ones, do not pass here.
  *
  * A node announces its addresses again when a carrier, a member, the gateway or any frame is back, when its MAC changes, when a member that
  * does not hear it has announced them, and when gossip loses a speaker whose heartbeats do not arrive.

@@ -121,7 +121,7 @@ const NO_CONFIG: Configuration = { pools: [], l2Advertisements: [], bgp: undefin
 const everyKey = (facts: ClusterFacts, decisions: ReadonlyMap<ServiceKey, AnnouncementDecision>): ReadonlySet<ServiceKey> =>
   new Set([...facts.services.keys(), ...decisions.keys()])
 
-/** Returns the node without its cordon, for comparisons: a cordon changes no candidates, so it needs no new election. */
+/** Returns the node without its cordon, for comparisons: a cordon changes no candidates. `applyCordons` handles it. */
 const uncordon = (node: NodeView | undefined): NodeView | undefined => node && { ...node, unschedulable: false }
 
 /** A placeholder for this node, used until its Node object is known. */

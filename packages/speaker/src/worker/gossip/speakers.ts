@@ -94,7 +94,7 @@ export class Speakers {
 
   /**
    * Whether all members with heartbeats prefer ready pods to terminating ones. An earlier release would take an address back to its
-   * terminating pod. Speakers without heartbeats do not matter, because they take no address from a living node that answers for it.
+   * terminating pod. Speakers without heartbeats do not matter, because the order of MetalLB's election ignores terminating pods.
    */
   get allKnowTerminating(): boolean {
     return this.#members.values().every(({ sendsHeartbeats, knowsTerminating }) => knowsTerminating || !sendsHeartbeats)
