@@ -37,8 +37,8 @@ export type ToBgpWorker = { readonly announcer: 'bgp' } & (
       readonly isLast: boolean
     }
   /**
-   * Replaces the list of peers. The worker dials new peers at once, so their routes must be sent first: End-of-RIB makes a router delete
-   * every route of this node that the new session has not sent.
+   * Replaces the list of peers. The worker may dial new peers at once, so their routes must be sent first: End-of-RIB makes a router
+   * delete every route of this node that the new session has not sent.
    */
   | { readonly type: 'peers'; readonly peers: readonly ResolvedPeer[] }
   /**
@@ -69,6 +69,6 @@ export interface FromBgpWorker {
   readonly type: 'sessions'
   readonly peers: readonly PeerStatus[]
   readonly undialled: readonly Undialled[]
-  /** The BFD packets and router advertisements that were dropped since the last message, by reason. */
+  /** The BFD packets and router advertisements that were dropped or not sent since the last message, by reason. */
   readonly drops: ReadonlyMap<string, number>
 }

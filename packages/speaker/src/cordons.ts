@@ -1,22 +1,22 @@
 /**
  * Helps both threads to process a cordon cheaply. A table entry lists the nodes that may announce an address (`candidates`), and those of
- * them that are neither cordoned nor unavailable (`lasting`). So one cordon can change every entry, and on 1,000 nodes that must not cost
- * as much as a new table.
+ * them that are neither cordoned nor unavailable (`lasting`; if there are none, the best of the others). So one cordon can change every
+ * entry, and on 1,000 nodes that must not cost as much as a new table.
  *
  * packed-table.ts uses this file to send less, and the worker's candidate-table.ts to decide less. A link owner is the node that answers
  * for an address on one interface's LAN.
  */
 import { sameEntry, sameNames, type TableEntry } from '@clarion/core'
 
-/** The owner of an address and its successors are among this many first candidates, unless many nodes have failed. */
+/** As a rule, the next owners of an address are among this many first uncordoned candidates. */
 const LEADING_CANDIDATES = 5
 
 export const differsOnlyInCordons = (before: TableEntry, after: TableEntry): boolean =>
   sameEntry({ ...before, lasting: after.lasting }, after)
 
 /**
- * Whether an entry has changed only by cordons that cannot move its address: the leading uncordoned candidates are the same, this node's
- * own cordon is unchanged, and no link owner is or was cordoned.
+ * Whether an entry has changed only by cordons that need no new decision at once: the leading uncordoned candidates are the same, this
+ * node's own cordon is unchanged, and no link owner is or was cordoned.
  */
 export function isDistantCordon(before: TableEntry, after: TableEntry, linkOwners: readonly string[], self: string): boolean {
   if (before.lasting === after.lasting || after.terminating !== undefined || !differsOnlyInCordons(before, after)) return false

@@ -1,6 +1,7 @@
 /**
  * Reads the controller's copy of the configuration that was in force before this speaker started. Running speakers may still use pools or
- * advertisements that have been deleted since. A new speaker that did not know them would win elections for their IPs, and stay silent.
+ * advertisements that have been deleted since. A new speaker that did not know them could win MetalLB's gossip election for their IPs, and
+ * stay silent.
  */
 
 import { type Cluster, staleKinds } from '@clarion/cluster'
@@ -52,7 +53,7 @@ export async function findFormerConfig({ cluster, clock, log }: FormerConfigSour
   const onlyAdvertisementsAreGone = pools.length > 0 && l2Advertisements.length === 0 && former.l2Advertisements.length > 0
   if (!onlyAdvertisementsAreGone || areCrdsMissing(cluster)) return former
   log.info('all advertisements are gone: checking whether they were deleted on purpose', { op: 'startup' })
-  // The controller counts a deletion as deliberate if the CRD still exists DELIBERATE_MS later, and then updates its copy.
+  // The controller decides after DELIBERATE_MS whether the deletion was deliberate (core's keep-config.ts), and if so updates its copy.
   await wait(DELIBERATE_MS + WRITTEN_MS)
   return (await read()) ?? former
 }

@@ -21,7 +21,7 @@ export const gossipKey = (secret: Uint8Array): Uint8Array | undefined => deriveG
 
 /**
  * Tells the worker which keys gossip accepts. MetalLB since 0.16.2 uses the hash of the secret, and MetalLB 0.13 only its first 16 bytes.
- * Two secrets may begin alike, so that short key counts only while a pod of MetalLB exists. Both variants are sent as `aliases` of
+ * Two secrets may begin alike, so that short key counts only while a MetalLB speaker may run. Both variants are sent as `aliases` of
  * Clarion's own key, and heartbeats accept neither.
  */
 export class GossipKeys {
@@ -84,7 +84,7 @@ export interface KeySource {
   readonly cluster: { readonly facts: Pick<ClusterFacts, 'gossipSecret'>; readonly onChange: Cluster['onChange'] }
   readonly clock: Clock
   readonly log: Log
-  /** Whether gossip is on. If it is off, the secret only signs heartbeats, and the speaker does not wait for it. */
+  /** Whether gossip is on. If it is off, the speaker does not wait for the secret, but still uses one that is there. */
   readonly hasGossip: boolean
 }
 
@@ -128,8 +128,8 @@ export function watchGossipSecret({ folder, secret, clock, stop, onSecret }: Sec
 }
 
 /**
- * Calls `report` when the gossip Secret goes missing, and when it is back. The controller creates the Secret on such a report, because it
- * has no permission to read the Secret itself.
+ * Calls `report` when the gossip Secret goes missing, and when it is back. The controller needs that report to create the Secret again,
+ * because it has no permission to read the Secret itself.
  */
 export function reportMissingSecret(
   { folder, cluster }: Pick<KeySource, 'folder' | 'cluster'>,

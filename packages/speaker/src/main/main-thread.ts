@@ -92,7 +92,10 @@ export function createMainThread(options: MainThreadOptions): MainThread {
   // The keeper supplies the configuration's objects. If a whole kind vanishes, as with a deleted CRD, it keeps the last ones.
   const keeper = createConfigKeeper(cluster, clock, () => reconcile([{ kind: 'config' }]))
 
-  /** Lists the kinds whose watch is out of date. Forbidden BGP kinds are left out, so that missing RBAC for BGP does not stop layer 2. */
+  /**
+   * Lists the kinds whose watch is out of date. Forbidden BGP kinds are left out, so that missing RBAC for BGP neither makes the speaker
+   * unready nor stops the saves of facts.json.
+   */
   const findStale = () => staleKinds(cluster).filter(({ kind, why }) => !(isBgpKind(kind) && why === 'Forbidden'))
 
   let cancelSave = () => {}

@@ -27,7 +27,7 @@ export interface SpeakerMetrics extends CommonMetrics {
   members(count: number): void
   /** Sets the function that tells how many speakers should be gossip members, going by their pods and `--join`. */
   membersExpected(read: () => number): void
-  /** Counts a frame in which another machine claims an address that this node answers for. */
+  /** Counts a frame in which another machine claims an address that this node answers for. The worker reports only some of a flood. */
   foreign(): void
   /** Sets the number of this node's addresses for which another machine answers now. */
   conflicts(count: number): void

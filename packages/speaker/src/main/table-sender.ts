@@ -1,8 +1,8 @@
 import type { Clock } from '@clarion/program'
 
 /**
- * The default number of entries in one message. A message with 10,000 would block the worker for a third of a second, and others would
- * count this node as dead.
+ * The default number of entries in one message. A message with 10,000 would block the worker for a third of a second, in which it sends no
+ * heartbeat.
  */
 export const PIECE = 50
 const PAUSE_MS = 2

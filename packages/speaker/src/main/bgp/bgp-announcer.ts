@@ -1,6 +1,6 @@
 /**
  * The main thread's half of BGP. It sends this node's routes and peers to the worker, and turns the worker's reports into logs, metrics and
- * statuses. The worker gets no message until a peer may be dialled, so that it does not load its BGP code in vain.
+ * statuses. Apart from kept routes, the worker gets nothing until a peer may be dialled, so that it does not load its BGP code in vain.
  *
  * announcer.ts describes the public methods and their order. To "dial" a peer is to connect to it. A dormant peer dates from before an
  * upgrade, and must not be dialled yet (dormancy.ts). A "lowered" route has worse attributes, so that routers prefer other nodes. "Kept"

@@ -3,7 +3,7 @@
  * when the worker reports this node as the owner, or when a gossip member is lost. A node that is alive behind a partition restores its
  * status, and then both statuses stay, because both nodes answer.
  *
- * A node that is cut off from the LAN takes all addresses because it hears no other node, while their real owners go on serving. So the
+ * A node that is cut off from the LAN takes every address for which it is a candidate, while the real owners go on serving. So the
  * clean-up for an address waits until clients are known to reach this node on its link, and is dropped if this node has given the address
  * back by then.
  */
@@ -12,7 +12,10 @@ import type { Ip } from '@clarion/inet'
 import type { Clock } from '@clarion/program'
 import type { Counters, OwnerChange } from '../../protocol.ts'
 
-/** The clean-up waits this long. By then this node has written its own statuses, and a former owner that is alive has deleted its own. */
+/**
+ * The clean-up waits at least this long, so that this node has time to write its own statuses, and a living former owner to delete its
+ * own.
+ */
 const GATHER_MS = 500
 
 export interface FormerOwnersOptions {

@@ -53,7 +53,10 @@ const REVISION_MS = 5_000
  * but may do so only if its revision is not behind that of the link owner.
  */
 const REVISIONS_AFTER_CHANGE = { everyMs: 500, forMs: 2_000 }
-/** How long to wait after SIGTERM for the watch to show that our pod is terminating. Other nodes stand in only for such a pod. */
+/**
+ * How long to wait after SIGTERM for the watch to show that our pod is terminating. A leaving speaker gets a stand-in only if it has seen
+ * that.
+ */
 const AWAIT_POD_MS = 300
 
 /** After these messages of the worker, the set of Services that no node answers for may have changed. */

@@ -107,8 +107,8 @@ export function createUnanswered(options: UnansweredOptions): UnansweredServices
   }
 
   /**
-   * Explains an address that has no owner because it is configured on an interface of this node. Heartbeats name an address of each
-   * interface, and other nodes never take such an address. Only this node knows the interface, so it reports the case.
+   * Explains an address that has no owner because it is configured on an interface of this node. Heartbeats name one address of their
+   * interface, and nodes that hear them do not take it on that LAN. Only this node knows the interface, so it reports the case.
    */
   const whyLeftToKernel = (decision: AnnouncementDecision): Unanswered | undefined => {
     if ('why' in decision) return undefined

@@ -50,7 +50,8 @@ export interface GossipDeps {
   readonly options: Pick<MemberlistOptions, 'random' | 'transport' | 'onDrop' | 'log'>
   readonly report: (message: FromWorker) => void
   /**
-   * Called with false when the gossip address has been gone for so long that other nodes take over, and with true when there is one again.
+   * Called with false when the gossip address has been gone for so long that other members may have declared this node dead, and with true
+   * when there is one again.
    */
   readonly onReachable: (isReachable: boolean) => void
 }
@@ -142,7 +143,7 @@ export function createGossip({ bindAddress, bindPort, config }: GossipOptions, d
   }
 
   /**
-   * Called while the host has no address for gossip. Marks this node unreachable when the others will have declared it dead: after one
+   * Called while the host has no address for gossip. Marks this node unreachable when the others may have declared it dead: after one
    * probe and the shortest suspicion. A node without other members stays reachable, because nobody could take over from it.
    */
   const scheduleUnreachable = () => {

@@ -1,7 +1,7 @@
 /**
  * Tells from the speaker pods which nodes are alive, for clusters without gossip. MetalLB then counts every candidate as alive. Clarion
- * leaves out a node whose speaker pod is terminating or gone: the others take over its addresses, and give them back when the new speaker
- * announces one of them, or when its pod is ready.
+ * leaves out a node whose speaker pod is terminating or gone. Where heartbeats do not decide, the others then take over its addresses, and
+ * give them back when the new speaker announces one of them, or when its pod is ready.
  */
 export interface PodMembers {
   /** Takes the nodes that have a speaker pod which is not terminating, each with whether that pod is ready. */

@@ -2,8 +2,8 @@
  * The worker's copy of the table of candidate nodes for each address. It translates entries into the node ids and link indexes of the
  * failover rules.
  *
- * Heartbeats name nodes by ids (node-ids.ts). An entry's `lasting` lists the candidates that are neither cordoned nor unavailable. The
- * rules prefer the `wanted` ones: those in `lasting`, as a rule without nodes that have only terminating pods.
+ * Heartbeats name nodes by ids (node-ids.ts). An entry's `lasting` lists the candidates that are neither cordoned nor unavailable, if
+ * there are any. The rules prefer the `wanted` ones: those in `lasting`, as a rule without nodes that have only terminating pods.
  */
 import { listWanted, type TableDelta, type TableEntry } from '@clarion/core'
 import type { AddressCandidates, EntryChange, Failover, NodeId } from '@clarion/heartbeat'
@@ -45,7 +45,7 @@ export class CandidateTable {
     return [...this.entries.values()].flatMap((entry) => (entry.preferred || entry.terminating ? { do: 'set', entry } : []))
   }
 
-  /** Stores a delta, and returns it in the form for the failover rules. A cordon that cannot move the address gets a cheaper form. */
+  /** Stores a delta, and returns it in the form for the failover rules. A distant cordon (cordons.ts) gets a cheaper form. */
   apply(delta: TableDelta): EntryChange {
     if (delta.do === 'delete') {
       this.entries.delete(delta.address)

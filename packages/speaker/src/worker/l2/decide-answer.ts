@@ -4,7 +4,7 @@
  *
  * answers.ts applies the decision, and owners.ts reports it. The node that is elected for an address on a link (interface) may have to stay
  * silent. These reasons for that end by themselves:
- * - `BeingChecked`: when other machines have had time to answer this node's probe for the address, mostly after 0.3 s.
+ * - `BeingChecked`: when other machines have had time to answer this node's probe for the address, mostly after 0.2 to 0.3 s.
  * - `Rejoining`: when gossip has met a member after the carrier came back, or after 2.5 s.
  * - `OtherSpeakerAnswers`, `AddressConflict`: when the other machine stops answering this node's probes.
  */

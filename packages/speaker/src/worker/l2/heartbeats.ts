@@ -46,7 +46,10 @@ export interface HeartbeatsOptions {
   readonly report: (message: FromWorker) => void
 }
 
-/** Receives what arrives on the links. `link` is the interface's index, and `at` is the kernel's timestamp of the arrival. */
+/**
+ * Receives what arrives on the links. `link` is the interface's index, and `at` is the kernel's timestamp of the arrival or, for the
+ * receive counter, the time of its previous reading.
+ */
 export interface FrameListener {
   onHeartbeat(link: number, heartbeat: Heartbeat, from: Mac, at: number): void
   /** Called for a heartbeat that may be a replay, because its sender has not echoed a nonce yet. */

@@ -19,9 +19,9 @@ export interface LanEffectDeps {
 }
 
 /**
- * Asks the LAN who answers for some addresses, and resolves with the MACs that do. A probe has one of two forms. Only an ordinary client's
- * request (`whoHas`) gets answers from switches that answer on behalf of hosts. The other form (`findConflicts`) gets answers that no client
- * receives. The result maps each address to the answering MACs, each with the index of its link.
+ * Asks the LAN who answers for some addresses, and resolves with the MACs that do. A probe has one of two forms. `whoHas` asks as a client
+ * would, and also counts the answers that a switch gives from its cache. `findConflicts` counts only those of the machines themselves,
+ * which as a rule reach no client. The result maps each address to the answering MACs, each with the index of its link.
  */
 export async function sendProbe({ purpose, scope, addresses, ofHosts }: Probe, deps: LanEffectDeps): Promise<ProbeAnswers> {
   const { node, links, responder, signatures } = deps

@@ -225,8 +225,8 @@ export class Layer2 implements Announcer<Layer2Message> {
   }
 
   /**
-   * Reports that a link has no socket, and schedules another try. It must keep trying, because other nodes believe that this node answers
-   * there.
+   * Reports that a link has no socket, and schedules another try. It must keep trying, because other nodes may believe that this node
+   * answers there.
    */
   #reopenSoon = (fault: string, link: string, why: string): void => {
     this.#deps.report({ type: 'fault', fault, fields: { link, why } })

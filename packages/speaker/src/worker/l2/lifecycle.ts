@@ -55,7 +55,7 @@ export interface LifecycleOptions {
   readonly onRejoined: (link: number) => void
   /**
    * Called when another speaker had counted this one as dead, and may have announced our addresses. They must be announced again, because
-   * nothing else would correct the clients.
+   * clients may have cached that speaker's MAC.
    */
   readonly onMissed: () => void
 }

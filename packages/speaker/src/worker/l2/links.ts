@@ -64,7 +64,7 @@ export class Links {
 
   /**
    * Recomputes the roles from `host`, and returns what has changed. If gossip is unreachable, all links count as without carrier, because
-   * other speakers take our addresses. If all speakers send heartbeats (`isHeartbeatsOnly`), they take none for that reason, and the
+   * other speakers take our addresses. If all speakers send heartbeats (`isHeartbeatsOnly`), gossip's election decides no address, so the
    * carriers stay as they are.
    */
   update(gossipAddress: string | undefined, isHeartbeatsOnly: boolean): LinkChange {
@@ -104,7 +104,7 @@ export class Links {
 
   /**
    * Selects the link with this local address of a BGP session for heartbeats, and returns true if it is new. A node that hears the others
-   * there, but not on its node link, knows that it is isolated from their pods.
+   * there, but neither them nor a gateway on its node link, knows that it is isolated from their pods.
    */
   selectToRouter(local: Ip): boolean {
     const name = this.announcing.find(({ addresses }) => addresses.some(({ ip }) => ip === local))?.name

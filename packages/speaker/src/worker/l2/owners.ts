@@ -175,8 +175,8 @@ export class Owners {
   }
 
   /**
-   * Reports the interfaces that an address's advertisements name but this node lacks, whenever that list changes. Only one node reports:
-   * the owner, or the first candidate if there is no owner.
+   * Reports the interfaces that an address's advertisements name but this node lacks, whenever that list changes. This node reports only
+   * if it is the owner or, without an owner, the first candidate.
    */
   #reportMissingInterfaces(address: Ip, entry: TableEntry | undefined, owner: string | undefined): void {
     const { node, links, report } = this.#deps

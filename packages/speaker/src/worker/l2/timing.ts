@@ -21,8 +21,8 @@ export const SERVE_AFTER_MS = 150
  */
 export const AWAIT_PAUSED_PEER_MS = 1_450
 /**
- * After a carrier returns, the speaker dials its peers for at most this long, and the link may have to wait for that before it answers. A
- * long limit does little harm, because other nodes answer meanwhile, and the kernel may need a second to find its neighbours.
+ * After a carrier returns, the speaker dials its peers for at most this long, and the link may have to wait for that before it answers.
+ * The limit is long, because the kernel may need a second to find its neighbours. Other candidates, if there are any, answer meanwhile.
  */
 export const REJOIN_MS = 2_500
 /** A leaving speaker waits at most this long for other nodes to take its addresses. MetalLB gives its leave message the same time. */
@@ -34,7 +34,7 @@ export const LEAVE_MS = 1_000
 export const ANNOUNCE_AGAIN_MS = 500
 /**
  * A speaker without gossip members dials the others this long after it hears their heartbeats again. This must stay below
- * GOSSIP_MEETS_WITHIN_MS of @clarion/heartbeat (5 s), after which the node would count as cut off from the other nodes' pods.
+ * GOSSIP_MEETS_WITHIN_MS of @clarion/heartbeat (5 s), after which the node could count as cut off from the other nodes' pods.
  */
 export const MEET_HEARD_AFTER_MS = 3_500
 
@@ -63,7 +63,10 @@ export const REPORT_COUNTERS_EVERY_MS = 1_000
  * changes of owners.
  */
 export const REPORT_OUTAGES_AFTER_MS = 20
-/** Changes of the answering interfaces are collected for this long, because each such report makes the main thread write statuses. */
+/** Changes of the answering interfaces are collected for this long, because each such report can make the main thread write statuses. */
 export const REPORT_LINKS_AFTER_MS = 250
-/** A live gossip member whose heartbeats do not arrive is reported after this time. By then gossip has declared a powered-off node dead. */
+/**
+ * A live gossip member whose heartbeats do not arrive is reported after this time, so that gossip can first declare a powered-off node
+ * dead.
+ */
 export const REPORT_UNHEARD_AFTER_MS = 15_000

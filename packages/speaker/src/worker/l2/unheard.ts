@@ -1,7 +1,7 @@
 /**
  * Finds live gossip members that have a NIC in the subnet of one of our links, but whose heartbeats do not arrive there. If the switch
- * isolates the nodes' ports, every node answers for the same address. No rule can prevent that, because a split LAN looks the same, so
- * the operator must be told.
+ * isolates the nodes' ports, every candidate answers for the same address. No rule can prevent that, because a split LAN looks the same,
+ * so the operator must be told.
  */
 import type { TableEntry } from '@clarion/core'
 import { isInSubnet, type Link } from '@clarion/link/rules'
