@@ -37,7 +37,7 @@ export interface AddressCandidates {
 /** The state of a speaker, as its heartbeats tell it to the others. */
 export interface Speaker {
   readonly node: NodeId
-  /** The speaker's watch caches are synced, and it has joined gossip. */
+  /** The speaker's watch caches are synced, and it has joined gossip or stopped waiting for that. */
   readonly ready: boolean
   readonly leaving: boolean
   /** The node cannot reach the pods of other nodes (isolation.ts). */
@@ -50,7 +50,7 @@ export interface Speaker {
   readonly sick?: boolean | undefined
   /** The speaker's link has no IPv6 address. Unlike the other fields, this one differs from link to link. */
   readonly lacksIpv6?: boolean | undefined
-  /** The highest resourceVersion that the speaker's watches have seen. A speaker with a lower one than the owner starts no failback. */
+  /** The newest resourceVersion behind the speaker's candidates. A speaker with a lower one than the owner starts no failback. */
   readonly revision: bigint
 }
 
@@ -85,7 +85,7 @@ export type TakeCause =
   | 'HolderUnhealthy' // The owner keeps failing a health check that this node passes.
   | 'PodsTerminating' // The owner has only terminating pods, while another candidate has a ready one.
   | 'WorseLink' // The owner is isolated, lacks IPv6, or is a worse NIC of this node.
-  | 'BetterCandidate' // Failback: this node ranks first, and has been stable for long enough.
+  | 'BetterCandidate' // Failback: this node ranks first, and has been stable for long enough, or the address is new.
   | 'FirstByGossip' // MetalLB's gossip election has chosen this node.
   | 'StandsIn' // This node answers with the MAC of an owner whose speaker is absent (stand-ins.ts).
   | 'SpeakerBack' // The owner has only been standing in for this node.
@@ -135,7 +135,7 @@ export interface ElectionOptions {
   readonly lacksCniAgent?: (() => boolean) | undefined
   /** Whether this node may be better off than the isolated `node`, because it may reach the pods of a third node (isolation.ts). */
   readonly hasNodeLinkBeside?: ((node: NodeId) => boolean) | undefined
-  /** Whether the cluster has no other speaker, dead or alive. */
+  /** Whether neither gossip nor the lists of pods and peers show another speaker. */
   readonly isOnlySpeaker?: (() => boolean) | undefined
   /** Whether this speaker may answer with the MAC of a node whose speaker is paused or restarting (stand-ins.ts). */
   readonly standsIn?: boolean | undefined
@@ -150,7 +150,9 @@ export interface ElectionOptions {
    * of which this speaker has not heard.
    */
   readonly needsCheck?: ((link: number, address: Ip, mayHaveMissed: boolean) => boolean) | undefined
-  /** Returns why this node does not answer for an address that it holds: another speaker answers, or a check for that is running. */
+  /**
+   * Returns why this node does not answer for an address that it holds: another speaker or NIC answers, or a check for that is running.
+   */
   readonly silenceOn?: ((link: number, address: Ip) => Silence | undefined) | undefined
 }
 

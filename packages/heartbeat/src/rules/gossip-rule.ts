@@ -48,8 +48,8 @@ export class GossipRule {
   }
 
   /**
-   * Records that the node sends heartbeats, and returns true if that is new. A dead candidate must stay recorded: without gossip it counts
-   * as alive, and this election would give it addresses.
+   * Records that the node sends heartbeats, and returns true if that is new. A dead candidate must stay recorded: without gossip it may
+   * count as alive, and this election would then give it addresses.
    */
   noteSender(node: NodeId): boolean {
     if (this.members.sendsHeartbeats !== undefined || this.#heard.has(node)) return false

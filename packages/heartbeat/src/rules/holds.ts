@@ -1,8 +1,8 @@
 /**
  * A hold says that a speaker answers for an address on a link. This file keeps our own holds and those heard from other speakers.
  *
- * Up to MAX_LISTED_HOLDS holds are all listed in each heartbeat. With more, a heartbeat lists only the changes. It always carries the count and a
- * digest of all holds, so a receiver notices a missed change, and then requests the full list.
+ * Up to MAX_LISTED_HOLDS holds are all listed in each heartbeat. With more, a heartbeat lists only the changes. It always carries the
+ * count and a digest of all holds, so a receiver notices a missed change, and then requests the full list.
  *
  * An owner declines an address to ask the others to take it. It does so if it is no candidate any more, if it lacks its CNI agent, if it
  * hears a candidate that the operator prefers, or if its NIC lacks the route and does not hear the NIC that has it.

@@ -4,7 +4,7 @@
  * routes. So a node is also isolated if gossip reaches nobody from here, while two other nodes still gossip.
  *
  * While a speaker doubts its own gossip contact (contact.ts of the speaker), its heartbeats do not say that it gossips. So a fault that
- * stops gossip on all nodes isolates none of them.
+ * stops gossip on all nodes isolates none of them, if their node links carry heartbeats.
  *
  * An isolated node ranks behind the others (ranking.ts). A member is another interface whose heartbeats arrive on one of our links.
  */
@@ -46,8 +46,8 @@ export function hasNodeLinkBeside({ gossip, nodeLink }: IsolationContext, node: 
 }
 
 /**
- * Returns the members of other nodes that are heard on any link, except for leaving ones. A leaving speaker ends its gossip before its
- * heartbeats, so missing it in gossip is no sign of a fault on this node.
+ * Returns the members of other nodes that are heard on any link, except for leaving ones. A leaving speaker leaves gossip before its
+ * heartbeats end, so missing it in gossip is no sign of a fault on this node.
  */
 export function listStaying({ self, links }: IsolationContext, now: number): readonly LinkMember[] {
   const members = [...links.values()].flatMap((link) => [...link.members.all()])

@@ -1,7 +1,7 @@
 /**
  * Probes the kernel of a node whose speaker is silent, by ARP or NDP for the node's own address. The kernel forwards traffic without the
- * speaker, so while it answers there is no reason to move connections. That has two time limits: a speaker that falls silent without notice
- * keeps its addresses for GRACE_MS (its grace), and one that has declared a restart gets a stand-in for STAND_IN_MS.
+ * speaker, so while it answers there is no reason to move connections. That has time limits: a speaker that falls silent without notice is
+ * lost after GRACE_MS (its grace), and a stand-in ends after UNDECLARED_STAND_IN_MS or, for a declared restart, STAND_IN_MS.
  *
  *     0               150    190    230    270    310    350 ms
  *     last heartbeat  probe  probe  probe  probe  probe  lost      An answer starts this line again.

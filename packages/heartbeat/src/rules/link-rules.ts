@@ -2,7 +2,7 @@
  * The failover rules of one link of this node. This class connects the parts: members.ts tracks the other speakers, reception.ts our own
  * link, settle.ts decides about each address, waits.ts says when, and outbox.ts sends the heartbeats.
  *
- * An event about a member costs time only for the addresses of that member. These words are used here (docs/design/failover.md has the
+ * After a member's verdict, only that member's addresses are decided again. These words are used here (docs/design/failover.md has the
  * design):
  *
  * - A member is another interface whose heartbeats arrive on this link. Its verdict says whether it is lost. A witness is a member that
@@ -230,7 +230,10 @@ export class LinkRules implements LinkView {
     return Math.max(0, this.reception.listeningUntil - now)
   }
 
-  /** Records an answered request as a sign that a client uses this node. Requests that were queued during a pause do not count. */
+  /**
+   * Records an answered request as a sign that a client uses this node, even if another speaker sent it. Requests that were queued during
+   * a pause do not count.
+   */
   noteAnswered(address: Ip, now: number): void {
     this.#noticePause(now)
     if (now >= this.reception.listeningUntil) this.#updateHold('ClientAnswered', address)

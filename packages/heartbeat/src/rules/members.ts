@@ -3,7 +3,7 @@
  * verdict.ts, and builds the reports about them that our own heartbeats carry.
  *
  * - A speaker without layer 2 addresses and without `--report-lost-nodes` probes no kernel, so its verdicts take the whole grace of 2 s.
- * - A member's deadlines restart only once in each silence, however often this speaker is interrupted.
+ * - A member's deadlines restart only once in each silence, however often this speaker is interrupted, unless it is presumed lost.
  * - The speaker reads all waiting heartbeats before each verdict and each answer to a client. Frames count from the time at which the
  *   kernel received them.
  * - A new speaker becomes a member only after it has echoed a nonce (net/lives.ts). But if its heartbeat has waited in our socket for 2 s,

@@ -1,12 +1,12 @@
 /**
  * Tracks whether our own link works, because a speaker must doubt itself before it doubts others. After an interruption (a start, a new
  * carrier, a pause of the speaker, or a gap in the received frames) it may have missed anything. It then listens for 3.5 intervals, in
- * which it declares no member lost and takes no address.
+ * which it declares no member lost and takes no address that heartbeats decide.
  *
  * Take a node that is cut off for a second. The first frame after the cut would prove that its link works, while no member has been heard
  * for a second. Without the wait it would take all of their addresses, a moment before their next heartbeats.
  *
- * While members are overdue, probes of the gateway and the link's receive counter show whether frames arrive.
+ * While all other nodes are overdue, probes of the gateway and the link's receive counter show whether frames arrive.
  *
  * These rules never hold back the first announcement of a takeover. It is repeated only while the link is `Open` and frames arrive.
  * Otherwise a node that took addresses while cut off would mislead the clients at the moment when its cut ends.
@@ -40,7 +40,7 @@ import type { OwnLink } from './verdict.ts'
 const UNANSWERED_INTERVALS = PROBE_GATEWAY_EVERY_INTERVALS + SILENT_AFTER_INTERVALS
 
 export interface LinkState {
-  /** Whether the speaker may decide. While it is `Listening`, it declares no member lost and takes no address. */
+  /** Whether the speaker may decide. While it is `Listening`, it declares no member lost and takes no address by heartbeats. */
   readonly hearing: 'Down' | 'Listening' | 'Open'
   /**
    * Whether clients probably reach this link. `Away` means cut off for so long that other nodes may have taken our addresses. `Recovering`

@@ -14,8 +14,8 @@
  * - A fifth of the nodes or more are missing, and a reliable gateway does not answer.
  * - There is no reliable gateway, most nodes are missing, and another node is still heard.
  *
- * For example, two of three nodes that are cut off together take the third one's addresses at once, but lose them when the cut ends. A
- * lost node is forgotten after a minute. From then on, only a silent gateway keeps the holds unconfirmed.
+ * For example, two of three nodes that are cut off from a reliable gateway take the third one's addresses, but lose them when the cut
+ * ends. A lost node is forgotten after a minute. From then on, only a silent gateway keeps the holds unconfirmed.
  *
  * A member is another node's interface on this link, and a verdict says whether it is lost. A term decides between two owners of an
  * address, so an owner with a low one gives way when the split ends. reception.ts calls `update` in each tick.

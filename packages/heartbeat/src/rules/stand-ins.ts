@@ -22,7 +22,7 @@ export type StandInEnd =
   | 'StandInIgnored' // A client repeats its request, so it does not get or accept the answers.
   | 'AddressClaimed' // Clients have learnt a third MAC, and only an announcement corrects them.
 
-/** A stand-in ends when one client has asked this many times for one address within REPEATED_WITHIN_MS. */
+/** A stand-in ends when one client has asked this many times for one address within REPEATED_WITHIN_MS, except during `InGrace`. */
 const MAX_REQUESTS = 3
 /** Bounds the remembered requests, because any machine on the LAN can invent client MACs. */
 const MAX_REMEMBERED = 10_000

@@ -1,6 +1,6 @@
 /**
- * All durations of the failover rules. An interval is the time between two heartbeats: 100 ms by default. Durations that concern another
- * member count in that member's intervals, so speakers with different profiles work together.
+ * All durations of the failover rules. An interval is the time between two heartbeats: 100 ms by default. Most durations that concern
+ * another member count in that member's intervals, so speakers with different profiles work together.
  *
  *     0               1.15              1.5                3.5                      1.4 s                   2 s
  *     last heartbeat  the member and    its kernel gets    lost, if its kernel is   lost, although nothing  lost, although its
@@ -52,8 +52,8 @@ export const SILENT_AFTER_INTERVALS = 3.5
 /** A silent member is checked more often until this time, because the other members report its loss about as soon as we notice it. */
 export const VERDICT_EXPECTED_INTERVALS = 5
 /**
- * Our heartbeats stop reporting a member that is silent for this long. It also gets no more requests for a sign of life, unless this node
- * is outnumbered by silent nodes (side.ts).
+ * Our heartbeats stop reporting a member that is silent for this long, unless it is in its grace and its kernel answers. It also gets no
+ * more requests for a sign of life, unless this node is outnumbered by silent nodes (side.ts).
  */
 export const GIVE_UP_AFTER_INTERVALS = 10
 /**
@@ -67,7 +67,7 @@ export const WITNESS_FRESH_INTERVALS = 1.4
 export const ARRIVAL_PROVES_AFTER_INTERVALS = 2
 /**
  * Returns how long a speaker may doubt its own link. This time ends before gossip could declare a node dead. A link without any frame is
- * then taken for a quiet LAN. It counts as cut off by then, so its takeovers get the lowest term.
+ * then taken for a quiet LAN. It normally counts as cut off by then, so its takeovers get a low term.
  */
 export const doubtMs = (intervalMs: number): number => Math.min(14 * unhurried(intervalMs), LONGEST_DOUBT_MS)
 const LONGEST_DOUBT_MS = 3_000
@@ -116,7 +116,7 @@ export const QUIET_WHILE_APART_MS = 3_000
 export const CHECK_GATEWAY_EVERY_MS = 60_000
 /** The nodes of a link send their first routine probes of the gateway this far apart. */
 export const CHECK_GATEWAY_TURN_MS = 200
-/** Gossip reconnects to a node within this time after its heartbeats are back. Only a speaker that stays alone for longer is isolated. */
+/** Gossip gets this long to reconnect to a node whose heartbeats are back. Until then, missing it in gossip does not isolate us. */
 export const GOSSIP_MEETS_WITHIN_MS = 5_000
 /** Our holds are confirmed once the link has worked for this long and no better hold was heard. */
 export const CONFIRMED_AFTER_INTERVALS = 15
@@ -156,7 +156,7 @@ export const GRACE_MS = 2_000
 export const STAND_IN_AFTER_MS = 350
 /**
  * A stand-in for a speaker that declared no restart ends after this time, when gossip would have declared the node dead. The kubelet has
- * restarted a crashed speaker by then.
+ * normally restarted a crashed speaker by then.
  */
 export const UNDECLARED_STAND_IN_MS = 5_000
 /** A stand-in for a speaker that declared a restart ends after this time, because that speaker may not come back at all. */
@@ -257,7 +257,7 @@ export const AFTER_SILENCE_MS_PER_ADDRESS = 50
 export const PROBE_WINDOW_MS = 1_000
 /** After this time without an announcement, the next one may use more of the ARP budget, so that probes cannot starve it. */
 export const LATE_ANNOUNCEMENT_MS = 500
-/** Each probe delays the next one of its pace by this time. New addresses share 1,000 frames a second with their first announcements. */
+/** Each probe delays the next one of its pace by this time. New addresses get 1,000 probes a second, the rate of first announcements. */
 export const PROBE_SPACING_MS = { new: 1, contested: 2, taken: 20, routine: 125 } as const
 
 // Rivals
@@ -298,7 +298,7 @@ export const VERIFY_AGAIN_MS = 2_000
 
 // Silences: the reasons why this node deliberately does not answer for an address that it holds
 
-/** A silence (lan/silences.ts) lasts this much longer than the time until the next probe that could renew it. */
+/** A silence for a conflict or a rival (lan/silences.ts) lasts this much longer than the time until the next probe that could renew it. */
 export const SILENCE_SLACK_MS = 2_000
 /**
  * Addresses whose silence has begun or ended are reconciled in batches, with this pause between them. Each may cause an announcement, and

@@ -110,7 +110,7 @@ export class Waits {
 
   /**
    * Records that another speaker has just taken an address that had no owner. It may only have learnt of the address before a better
-   * candidate did. No client has a connection yet, so the address may still move for free.
+   * candidate did. Clients hardly have connections yet, so the address may move without a failback delay.
    */
   noteNew(address: Ip, now: number): void {
     this.#newUntil.delete(address)

@@ -25,7 +25,10 @@ export const CHECK_BITS = { ForwardingOff: 1, ProxyUnhealthy: 2, ClusterViewStal
 /** One frame, with the state of a speaker and of the link that sends it. A node sends separate heartbeats on each of its links. */
 export interface Heartbeat {
   readonly kind: HeartbeatKind
-  /** The sender's watch caches are synced and it has joined gossip. Until then it reports on other members, but takes no address. */
+  /**
+   * The sender's watch caches are synced and it has joined gossip or stopped waiting for that. Until then it reports on other members, but
+   * takes no address.
+   */
   readonly ready: boolean
   /** The sender is shutting down, and other nodes should take its addresses. */
   readonly leaving: boolean
@@ -49,7 +52,7 @@ export interface Heartbeat {
   /** A number that grows with each frame of this boot id, for the replay check. */
   readonly sequence: number
   readonly intervalMs: number
-  /** The highest resourceVersion that the sender's watches have seen. */
+  /** The newest resourceVersion behind the sender's table of candidates. */
   readonly revision: bigint
   /** The number of all addresses that the sender holds on this link, even if `holds` lists only some. */
   readonly holdCount: number
@@ -82,7 +85,7 @@ export interface LeftAddress {
   readonly mac: Mac
 }
 
-/** The sender has probed an address of another speaker, and the machine with this MAC has answered. So clients do not reach the owner. */
+/** The sender has probed an address of another speaker, and the machine with this MAC has answered. So clients may miss the owner. */
 export interface IgnoredAnnouncement {
   readonly address: Ip
   readonly mac: Mac

@@ -62,7 +62,7 @@ export function openNeighbour(
       const mac = answerOf(ip, bytes, onlyTo)
       if (mac !== undefined) onAnswer({ mac, source: macAt(bytes, 6) }, ageMicros / 1_000)
     },
-    onDrop() {}, // The responder's socket counts the same frames.
+    onDrop() {}, // Drops are not counted, because the responder's socket may count the same frames.
     onClosed,
   })
   // Filter in the kernel, so that floods of requests and all other IPv6 packets do not wake this process.

@@ -41,7 +41,7 @@ export class SwitchTests {
         const frame = decodeArpFrame(bytes)
         if (!isDrop(frame) && frame.destination === group) onPassed('greeting', frame.arp.senderMac)
       },
-      onDrop() {}, // The responder's socket counts the same frames.
+      onDrop() {}, // Drops are not counted, because the responder's socket may count the same frames.
       onClosed,
     })
     this.#greetings.join(group)

@@ -60,7 +60,10 @@ const AT_ONCE = Number.NEGATIVE_INFINITY
 const NEVER = Number.POSITIVE_INFINITY
 const UNLIMITED_PORT: PortBudget = { roomAt: () => AT_ONCE, count() {} }
 const NO_ROUTERS: RouterFacts = { routerOf: () => undefined, maxEntries: () => 0 }
-/** With more addresses than this, the port's budget is ignored. Their first frames exceed a port's limit anyway, even if half are IPv6. */
+/**
+ * With more addresses than this, the port's budget is ignored. Their first frames alone come near a port's limit or exceed it, even if
+ * half are IPv6.
+ */
 const FEW_ADDRESSES = 24
 
 type Frame =

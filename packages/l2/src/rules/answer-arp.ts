@@ -3,7 +3,7 @@ import { ARP_REPLY, ARP_REQUEST } from '../wire/arp.ts'
 import type { ArpFrame } from '../wire/arp-frame.ts'
 import { includes, type Table } from './table.ts'
 
-/** Why an ARP frame was not answered. The same value appears in the log field and in the metric label. */
+/** Why an ARP frame was not answered. The value is the label `reason` of the metric clarion_drops_total. */
 export type AnswerDrop =
   | 'arp-not-a-request'
   | 'arp-not-sent-to-us' // neither broadcast nor to the MAC of the link or of a port

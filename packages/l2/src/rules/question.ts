@@ -2,7 +2,7 @@
  * Builds the ARP and NDP requests with which a speaker asks who has an address. They differ in sender and destination.
  *
  * - `questionOf` asks as a client would, to see what clients are told.
- * - `quietQuestionOf` looks for conflicts without changing any client's cache.
+ * - `quietQuestionOf` looks for conflicts, normally without changing any client's cache.
  * - `questionToHost` looks for conflicts over an address that a host may give up after a probe from 0.0.0.0.
  */
 import { BROADCAST_MAC, cidrContains, cidrOf, familyOf, type Ip, ipToInt, type Mac } from '@clarion/inet'
@@ -37,8 +37,8 @@ export function requestFrom(source: Ip, mac: Mac, address: Ip): Uint8Array {
 }
 
 /**
- * Builds a request whose answer no client receives. In IPv4 it is a probe from 0.0.0.0. In IPv6 it comes from an address of the link if
- * there is one, because a probe from `::` is answered to all nodes, which would send clients to the answering host.
+ * Builds a request whose answer normally reaches no client. In IPv4 it is a probe from 0.0.0.0. In IPv6 it comes from an address of the
+ * link if there is one, because a probe from `::` is answered to all nodes, which would send clients to the answering host.
  *
  * The `signature` lets other speakers recognize the sender. Hosts ignore it: it travels as the nonce of a solicitation, or as the target
  * MAC of an ARP request (RFC 826, RFC 5227 §2.1.1).
@@ -83,9 +83,9 @@ export const signatureOf = ({ destination, arp: { op, targetMac } }: ArpFrame): 
   op === ARP_REQUEST && targetMac.startsWith('02:') && targetMac !== destination ? targetMac : undefined
 
 /**
- * Returns the link's own address from which to ask for `address`: one in the same subnet or, for IPv6, else the first one, since an IPv6
- * link always has a link-local address. It never returns `address` itself, which may have been left on an interface, because a request from
- * it would announce it.
+ * Returns the link's own address from which to ask for `address`: one in the same subnet or, for IPv6, else the first one, because a
+ * link-local address can ask for any prefix. It never returns `address` itself, which may have been left on an interface, because a
+ * request from it would announce it.
  */
 export function ownAddress(addresses: Link['addresses'], address: Ip): Ip | undefined {
   const family = familyOf(address)

@@ -39,7 +39,9 @@ const LIMITING_FOR_MS = 1_000
 /** An address is reported as ignored once the router has answered this many probes without acknowledging a request in between. */
 const MAX_IGNORED = 5
 
-/** Each request may create an entry in the router, and Linux has room for 1,024. All speakers together use half of that. */
+/**
+ * Each request may create an entry in the router, and Linux has room for 1,024. The speakers share half of that (`shareRouterEntries`).
+ */
 export const MAX_ROUTER_ENTRIES = 512
 /** A speaker may exceed its share by this many addresses that clients have asked for. The router probably has their entries already. */
 const MAX_REQUESTED_ENTRIES = 256

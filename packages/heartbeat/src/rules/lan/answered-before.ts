@@ -1,6 +1,6 @@
 /**
- * Remembers which addresses some speaker has answered for since their Service got them. Only a new address is checked for conflicts before
- * it is announced. An address does not become new again just because its Service had no endpoints for a while.
+ * Remembers which addresses some speaker has answered for since their Service got them. As a rule, only a new address is checked for
+ * conflicts before it is announced. An address does not become new again just because its Service had no endpoints for a while.
  */
 import type { Ip } from '@clarion/inet'
 import { CORRECT_WITHIN_MS, LONG_AGO } from '../timing.ts'

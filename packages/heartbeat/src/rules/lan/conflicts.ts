@@ -1,7 +1,7 @@
 /**
  * Detects IP conflicts: other machines that answer for an address of this cluster, such as a printer, a host with a static address, or a
- * node that has it on an interface. A new address is probed before it is announced, and all others afterwards. But while this speaker or a
- * gossip member sends no heartbeats, any answer could be a speaker's. Then only the gateway's address is probed first, or gets a new
+ * node that has it on an interface. A new address is probed before it is announced, and most others afterwards. But while this speaker or
+ * a gossip member sends no heartbeats, any answer could be a speaker's. Then only the gateway's address is probed first, or gets a new
  * conflict. The pool's annotation clarion.dev/conflict decides what follows. Without it we only warn, except that we yield the address of
  * the node's own gateway, because the whole LAN depends on that.
  *

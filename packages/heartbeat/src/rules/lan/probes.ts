@@ -16,8 +16,8 @@
  * limit anyway, its announcements and checks do not wait for this budget.
  *
  * The budget is a count of the frames sent in the last second. Probes of the rules in this folder are queued with `want`, and leave through
- * `takeDue`. Other frames are sent by their callers, which ask `take` or `roomAt` first. Kernel probes test whether a silent speaker's node
- * lives (kernels.ts), and "leaves" are the switches of an EVPN fabric.
+ * `takeDue`. Other frames are sent by their callers, which ask `take` or `roomAt` if the frame can wait. Kernel probes test whether a
+ * silent speaker's node lives (kernels.ts), and "leaves" are the switches of an EVPN fabric.
  */
 import type { Ip, Mac } from '@clarion/inet'
 import { LATE_ANNOUNCEMENT_MS, LONG_AGO, PROBE_SPACING_MS, PROBE_WINDOW_MS } from '../timing.ts'

@@ -3,8 +3,8 @@
  * clients may have cached a wrong MAC. While a foreign host is known to have the address, this class announces it again only if its pool
  * has the policy `defend`. The responder's own announcements, such as the periodic ones, do not pass here.
  *
- * A node announces its addresses again when a carrier, a member, the gateway or any frame is back, when its MAC changes, when a member that
- * does not hear it has announced them, and when gossip loses a speaker whose heartbeats do not arrive.
+ * For example, a node announces again when a carrier, a member, the gateway or any frame is back, when its MAC changes, when a member that
+ * does not hear it has announced its address, and when gossip loses a speaker whose heartbeats do not arrive.
  *
  * To "correct" is to announce against another node of this cluster. To "defend" is to announce against a machine that sends no heartbeats.
  * A member is another interface that sends heartbeats on the link.
