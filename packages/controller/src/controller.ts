@@ -17,7 +17,7 @@ export async function runController(flags: ControllerFlags, warnings: readonly s
 
   use({ stop: () => cluster.close() })
   const probes = use(await serveProbes(context, stop))
-  use(runWebhooks(context, probes)) // Webhooks begin to drain at SIGTERM, so they do not delay the release of the Lease.
+  use(runWebhooks(context, probes)) // They drain from SIGTERM on, and are awaited only after the Lease is released.
   await runClusterParts(context, probes, probePort, stop)
 }
 

@@ -2,7 +2,8 @@
  * The conditions of a Service that are ours. `clarion leave` removes them all.
  *
  * `clarion.dev/AddressAssigned` becomes True in the patch that writes the status, so it costs no request. Other changes of conditions have
- * a lower priority than assignments, and are written later. Conditions and events do not name Services of other namespaces; the log does.
+ * a lower priority than assignments, and are written later. A Service's conditions and events do not name Services of other namespaces;
+ * the log does.
  */
 import type { ConditionView, ServiceView } from './facts.ts'
 

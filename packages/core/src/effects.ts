@@ -57,13 +57,13 @@ export interface WriteStatus {
   readonly removesAnnounced?: true
   /**
    * The addresses that go back into the status because the watch cache shows the Service's claims of them. That cache may be outdated, so
-   * the claims are first read from the API server. If one is not Assigned to this uid, the effect is refused with Conflict.
+   * the claims are first read from the API server. Unless this uid holds each and is not leaving it, the effect is refused with Conflict.
    */
   readonly onlyIfClaimed?: readonly Ip[]
   /**
    * The addresses that leave the status because the watch cache shows that the Service has no claim of them, or is releasing it. That
-   * cache may be outdated, so the claims are first read from the API server. If one is Assigned to this uid, the effect is refused with
-   * Conflict.
+   * cache may be outdated, so the claims are first read from the API server. If this uid holds one and is not leaving it, the effect is
+   * refused with Conflict.
    */
   readonly unlessClaimed?: readonly Ip[]
 }
@@ -158,7 +158,7 @@ export interface LeaveClaim extends OnlyIfGone {
 
 /**
  * Adds what a claim lacks, such as the text of its holders for `kubectl get`, which earlier releases did not write. The holders stay the
- * same, and no other write waits for this one.
+ * same, and no assignment depends on this write.
  */
 export interface CompleteClaim {
   readonly do: 'complete-claim'
@@ -363,7 +363,7 @@ export interface WriteConfigurationState {
   /** What a speaker waits for on its node, if anything. */
   readonly wait?: SpeakerWait | undefined
   readonly health?: NodeHealth | undefined
-  /** The nodes whose heartbeats a speaker no longer hears, for early marking (mark/lost-nodes.ts). */
+  /** The nodes that a speaker reports as lost, for early marking (mark/lost-nodes.ts). */
   readonly lostNodes?: readonly string[] | undefined
   /** The speaker sees no gossip Secret. The controller has no permission to read that Secret, so it learns of the lack only here. */
   readonly lacksGossipSecret?: boolean | undefined

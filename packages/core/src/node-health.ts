@@ -25,7 +25,7 @@ export interface NodeHealth {
 
 export type HealthByNode = ReadonlyMap<string, NodeHealth>
 
-/** The reasons that mean that the speaker waits for another program after a boot. Such a wait is normal, so it raises no alarm. */
+/** The reasons that mean that the speaker waits for another program after a boot. A short wait is normal. */
 export type BootWait = Extract<HealthReason, `WaitsFor${string}`>
 
 export const isBootWait = (reason: string | undefined): reason is BootWait =>

@@ -20,7 +20,7 @@ export interface ClaimCompletionOptions {
   /** Retries, at a slow pace, the writes that RBAC or admission refuse. */
   readonly refusals?: Refusals | undefined
   readonly leads: () => boolean
-  /** Whether the allocator has no Service to plan or write. */
+  /** Whether the allocator has no Service to plan or write, refused writes aside. */
   readonly isIdle: () => boolean
   readonly perform: (effect: CompleteClaim) => Promise<Outcome>
   readonly record?: (event: RecordOperatorEvent) => void

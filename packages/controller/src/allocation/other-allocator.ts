@@ -2,8 +2,9 @@
  * Detects another allocator, such as a MetalLB controller that was left running.
  *
  * A Service is suspect if another writer gives it an IP and the pool's annotation, and that IP has no claim. A Clarion would have created the
- * AddressClaim first, but our cache may lack it. So the suspicion is confirmed only when our own writes for that Service succeed, which such
- * a claim would have prevented. After a few confirmed Services the other allocator counts as active (core, allocate/other-allocator.ts).
+ * AddressClaim first, but our cache may lack it. So, until the other allocator counts as active, the suspicion is confirmed only when our
+ * own writes for that Service succeed, which such a claim would have prevented. A few confirmed Services make it count as active (core,
+ * allocate/other-allocator.ts).
  */
 import {
   type AddressIndex,
@@ -85,7 +86,7 @@ export function createForeignWrites({ index, lbClass, clock, report, changed }: 
     planned(key, decision, effects) {
       awaitingWrites.delete(key)
       if (!suspects.has(key)) return
-      // While the other allocator is active we change no status, so each further suspect counts at once, and keeps it active.
+      // While the other allocator is active we change no addresses, so each further suspect counts at once, and keeps it active.
       const isWithheld = decision.decision === 'Refused' && decision.refusal.why === 'OtherAllocatorActive'
       if (isWithheld) confirmSuspect(key)
       else if (canConfirmSuspicion(effects)) awaitingWrites.add(key)

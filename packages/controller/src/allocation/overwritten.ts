@@ -20,7 +20,8 @@ export interface OverwrittenOptions {
 export interface Overwritten {
   /**
    * Filters the planned effects of one Service. Returns them unchanged, unless they repeat a write that another program keeps undoing. It
-   * then returns undefined while that write backs off, or an empty list if only the annotation is missing, which is not written again.
+   * then returns undefined while that write backs off, or an empty list if only the annotation is missing, which is given up for some
+   * minutes.
    */
   admit(effects: readonly Effect[]): readonly Effect[] | undefined
   /** Counts a successful write, so that repetitions of it are recognised. */
@@ -54,7 +55,7 @@ export function createOverwritten({ clock, services, requeue, report }: Overwrit
   }
 }
 
-/** Returns the write of the status if it is the only write. If claims are written too, this is a new assignment and no repair. */
+/** Returns the write of the status if it is the only write. If claims are written too, it does not count as a repair. */
 function findSoleStatusWrite(effects: readonly Effect[]): WriteStatus | undefined {
   const isOther = (effect: Effect) => effect.do !== 'write-status' && effect.do !== 'record-event'
   return effects.some(isOther) ? undefined : effects.find((effect) => effect.do === 'write-status')

@@ -35,7 +35,9 @@ const GATHER_MS = 1_000
 
 export interface LossWatch {
   readonly guard: ReleaseGuard
-  /** Must be called when a Service changes, which may begin or end its loss. A standby plans nothing, so only this keeps its guard current. */
+  /**
+   * Must be called when a Service changes, which may begin or end its loss. A standby plans nothing, so its guard depends on this call.
+   */
   noteService(key: ServiceKey): void
   stop(): void
 }

@@ -246,8 +246,9 @@ export class ConfigInForce {
   }
 
   /**
-   * Records which BGPPeers existed at an upgrade from a release without BGP; they stay dormant. Until that list exists, speakers connect only
-   * to peers with the take-over annotation. The write changes nothing if the list exists already.
+   * Records which BGPPeers existed at an upgrade from a release without BGP; they stay dormant. While a kept copy lacks that list,
+   * speakers connect only to peers with the take-over annotation. The write changes nothing if the list exists already, or if there is no
+   * copy.
    */
   #listDormantPeers(): void {
     const { cluster, lead, perform } = this.#options

@@ -34,7 +34,9 @@ export interface LeaderOptions {
 
 export interface Leader {
   leads(): boolean
-  /** Identifies this controller's term as the holder of the Lease. A late renewal keeps the term, unless another controller took the Lease. */
+  /**
+   * Identifies this controller's term as the holder of the Lease. A late renewal keeps the term, unless the Lease was taken or deleted.
+   */
   readonly term: () => number
   /** Begins to compete for the Lease. Until then the controller only watches who holds it. */
   join(): void

@@ -1,9 +1,9 @@
 /**
- * Writes the conditions of marked Services. No traffic depends on conditions, so they are written only while the allocator is idle, a few at
- * a time, and only if they have changed.
+ * Writes the conditions of marked Services. No traffic depends on conditions, so as a rule they are written only while the allocator is
+ * idle, a few at a time, and only if they have changed.
  *
  * "Not announced" is as a rule written only after it has lasted for a moment (`findSettleMs`), because a speaker reports a little after
- * the IP is assigned, and because a planned failover is over by then.
+ * the IP is assigned, and because a planned failover is usually over by then.
  */
 import { isDeepStrictEqual } from 'node:util'
 import { type Cluster, staleKinds } from '@clarion/cluster'
@@ -41,7 +41,7 @@ export interface WriterOptions {
   readonly clock: Clock
   readonly random: () => number
   readonly leads: () => boolean
-  /** Whether the allocator has no Service to plan or write. */
+  /** Whether the allocator has no Service to plan or write, refused writes aside. */
   readonly isIdle: () => boolean
   /** Reports the failed write after which the writer pauses. */
   readonly writeFailed: (effect: ConditionStep, why: string, message: string) => void

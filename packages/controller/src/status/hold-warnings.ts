@@ -18,7 +18,7 @@ export class HoldWarnings {
     if (releaseHold === undefined) this.#warnedUids.clear()
   }
 
-  /** Records one Warning for a held Service. If its condition already shows the hold, a former leader has recorded it. */
+  /** Records one Warning for a held Service. If its condition already shows the hold, a former leader has dealt with it. */
   noteDecision(key: ServiceKey, decision: Decision): void {
     if (decision.decision !== 'Refused' || decision.refusal.why !== 'MassReleaseHeld') return
     const service = this.#releaseHold?.lost.get(key)

@@ -1,6 +1,6 @@
 /**
- * Computes the reach of each Service: which BGP peers get its routes, or why none does. The watches of sessions and EndpointSlices start
- * here only when a BGPPeer exists.
+ * Computes the reach of each Service: which BGP peers get its routes, or why none does. It asks for the sessions and the EndpointSlices
+ * only when a BGPPeer exists.
  */
 
 import type { Cluster } from '@clarion/cluster'

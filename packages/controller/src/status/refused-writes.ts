@@ -1,7 +1,7 @@
 /**
  * Tells users when RBAC, an admission policy or a webhook refuses the controller's writes for a Service. The refused write may be that of
  * the Service's own status. So the API server's message also goes into an event, and into the controller's ConfigurationState, where
- * `clarion explain` and `doctor` read it.
+ * `clarion doctor` reads it.
  */
 
 import type { Cluster } from '@clarion/cluster'

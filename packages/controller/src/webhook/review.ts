@@ -2,8 +2,8 @@
  * The admission webhook for MetalLB's kinds: it parses the object, lists the existing ones, and lets rules/admit.ts decide.
  *
  * The lists take most of the time. The API server answers a consistent list only once it knows that its cache is current, which takes up to
- * 100 ms for a kind without changes. So the webhook lists only the kinds that can make it refuse the object. The API server gives up after
- * 10 s, and then refuses the object.
+ * 100 ms for a kind without changes. So the webhook lists only the kinds against which it validates the object. The API server gives up
+ * after 10 s, and with the failurePolicy Fail then refuses the object.
  */
 import { isDeepStrictEqual } from 'node:util'
 import type { ConfigObjects, StoredObjects } from '@clarion/core'
@@ -25,7 +25,7 @@ export interface ReviewOptions {
   readonly namespace: string
   /** Lists these kinds at the API server, bypassing our watch cache. */
   readonly list: (kinds: readonly ConfigKind[]) => Promise<ConfigListed | ApiFailure>
-  /** Returns the other objects from the watch cache. They may be slightly stale, so they only cause warnings. */
+  /** Returns the other objects from the watch cache. They may be slightly stale. Of them, only the Nodes can lead to a refusal. */
   readonly known: () => Known
   readonly clock: Clock
 }

@@ -36,8 +36,8 @@ interface Destination {
 }
 
 /**
- * Decides about a Service that a move names. `keeps` says whether it could keep the addresses in its status. It is called by decide.ts
- * before any other rule. Returns undefined if no move changes anything for the Service now.
+ * Decides about a Service that a move names. `keeps` says whether it could keep the addresses in its status. decide.ts lets it outrank the
+ * other sources of addresses. Returns undefined if no move changes anything for the Service now.
  */
 export function decideMove(request: AllocationRequest, keeps: boolean, index: AddressIndex): Granted | Refused | undefined {
   const { service, now } = request

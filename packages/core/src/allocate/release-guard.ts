@@ -23,7 +23,7 @@ interface GuardOptions extends LossFacts {
 
 /** The circumstances under which the controller withholds writes even without a loss. */
 export interface Doubts {
-  /** Whether all objects could be read. If not, nothing is released, because an unreadable object may still use the address. */
+  /** False if an object that addresses depend on cannot be read. Nothing is released then, because that object may only look deleted. */
   readonly factsComplete: boolean
   /** Another controller assigns addresses (other-allocator.ts), so no Service's addresses are changed. */
   readonly otherAllocatorActive: boolean

@@ -15,17 +15,17 @@ export type Standing =
   | 'NodeNetworkUnavailable' // it answers only if no other node can
   | 'PodsTerminating' // its pods all terminate, so it answers only if no node with a ready pod can
   | 'Returning' // it ranks before the owner, and takes the address once the owner has heard its heartbeats for long enough
-  | 'WaitsForProxy' // it has just booted and its service proxy is not ready, so it takes no address from a living node
+  | 'WaitsForProxy' // it has just booted and its service proxy is not ready, so it takes no address from a serving owner
   | 'WaitsForCNIAgent' // it has had Cilium's taint since its boot, so it answers only if no other node can
   | 'Unhealthy' // its health makes it rank last
-  | 'NoSpeaker' // it could announce, but its speaker is no gossip member
-  | 'NodeUnknown' // its speaker is a gossip member, but the cluster has no such Node
+  | 'NoSpeaker' // it could announce, but its speaker does not count as alive
+  | 'NodeUnknown' // its speaker counts as alive, but the cluster has no such Node
   | OutOfTheRunning
 
 /** The milder reasons to rank last. A node with one of them is still preferred to one that is isolated, or waits for its CNI agent. */
 const FAILED_CHECKS: readonly (string | undefined)[] = ['ForwardingOff', 'ProxyUnhealthy']
 
-/** A node that waits for its service proxy does not rank last. It keeps its rank, and only takes no address from a living node. */
+/** A node that waits for its service proxy does not rank last. It keeps its rank, but takes no address from a serving owner. */
 const ranksLast = (health: NodeHealth | undefined): boolean => health?.effect === 'RanksLast' && health.reason !== 'WaitsForProxy'
 
 /**

@@ -104,7 +104,7 @@ export function startLead(me: string, times: LeadTimes, now: number, joins = tru
 
 /** How long the duration stays stretched after a slow answer. */
 const CALM_AFTER_MS = 60_000
-/** If the flag `alone` has stood this long, no standby runs: one would have polled several times, and objected. */
+/** If the flag `alone` has stood this long, the holder assumes that no standby runs: one would have polled, and objected. */
 const OBJECTION_WITHIN_MS = 5_000
 const SAY_ALONE_AGAIN_MS = 60_000
 const LONG_AGO = Number.NEGATIVE_INFINITY

@@ -55,8 +55,8 @@ export interface LeadTimes {
 }
 
 /**
- * With these times a standby takes over within 4.2 s: up to 0.83 s until its poll sees the last renewal, then the duration of 3 s, then up
- * to 0.3 s of jitter.
+ * While the Lease has the shortest of these durations, a standby takes over within 4.2 s: up to 0.83 s until its poll sees the last
+ * renewal, then the duration of 3 s, then up to 0.3 s of jitter.
  */
 export const LEAD_TIMES: LeadTimes = { shortest: 3, longest: 12, alone: 10 }
 

@@ -20,7 +20,8 @@ export interface Block {
   /** The reserved ranges, which a search never returns. */
   readonly reserved: readonly OffsetRange[]
   /**
-   * The ranges that the cluster itself uses, for nodes, pods or cluster IPs. A search skips them. `onlyUsedByCluster` inverts this list.
+   * The ranges that the cluster itself uses, for nodes, pods, cluster IPs or externalIPs. A search skips them. `onlyUsedByCluster` inverts
+   * this list.
    */
   readonly usedByCluster: readonly OffsetRange[]
 }

@@ -1,5 +1,5 @@
 /**
- * All pools, for lookups by name, and by address in O(log n) for n CIDRs. Validation has ensured that pools do not overlap.
+ * All pools, for lookups by name, and by address in O(log n) for n CIDRs. The lookups assume that pools do not overlap.
  *
  * Each change of the configuration or the reservations builds a new Pools object. `reserved` has the reservations, whose addresses a Pool
  * never offers as free. A "block" is one CIDR of a pool.

@@ -47,7 +47,9 @@ export interface ClusterState {
   readonly allocator?: AllocatorState | undefined
 }
 
-/** Returns the kinds whose objects can make the webhook refuse this change. They are listed afresh, because the watch cache may be behind. */
+/**
+ * Returns the kinds of the configuration against which this change is validated. They are listed afresh, because the watch cache may lag.
+ */
 export function kindsToList(kind: ConfigKind, operation: Proposal['operation']): readonly ConfigKind[] {
   if (operation === 'DELETE') return kind === 'BFDProfile' ? ['BGPPeer'] : []
   return LISTED[kind]
