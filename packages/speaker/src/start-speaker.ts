@@ -1,6 +1,6 @@
 /**
- * Starts the two halves of a speaker, the main thread and the fast worker, and connects them. Only this file turns flags into their
- * options. The program (speaker.ts) and the simulation both begin here, and differ only in the SpeakerHost that they pass.
+ * Starts the two halves of a speaker, the main thread and the fast worker, connects them, and turns most flags into their options. The
+ * program (speaker.ts) and the simulation both begin here, and differ only in the SpeakerHost that they pass.
  */
 import { networkInterfaces } from 'node:os'
 import { familyOf } from '@clarion/inet'

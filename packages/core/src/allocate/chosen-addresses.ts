@@ -110,7 +110,8 @@ function adoptHeld(reservation: Reservation, family: Family, count: number, { in
 }
 
 /**
- * Chooses up to `count` free addresses, and marks them as taken. It chooses none while a sync with NetBox has not covered the whole pool.
+ * Chooses up to `count` free addresses, and marks them as taken. In a pool that clusters share through NetBox, it chooses none until a sync
+ * has covered the whole pool.
  */
 function takeFree(poolName: string, family: Family, count: number, { index, pools, taken }: Round): Choice {
   const pool = pools.get(poolName)

@@ -56,7 +56,7 @@ export interface GuardState {
    * RELEASE_WINDOW_MS.
    */
   readonly allowed: ReadonlyMap<string, number>
-  /** The Services with a small loss, which keep their addresses until their delay ends. */
+  /** The Services whose losses are too few for a release hold. They keep their addresses for a delay, in case the next edit gives them back. */
   readonly delayed: ReadonlyMap<ServiceKey, Delay>
   /** The confirmed losses that are not carried out yet, by `fingerprintOf`. Releasing thousands of addresses takes a while. */
   readonly confirmedLosses: ReadonlySet<string>

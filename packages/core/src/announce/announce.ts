@@ -58,8 +58,8 @@ export type NotAnnounced =
   NotAnnounceable | { readonly service: ServiceKey; readonly why: 'NoMatchingAdvertisement'; readonly pool: string }
 
 /**
- * Finds the candidates of a Service as MetalLB's speakers do (metallb-compatibility.md#election). Passing the previous result as `before`
- * only saves work.
+ * Finds the candidates of a Service, mostly as MetalLB's speakers do (metallb-compatibility.md#election). Unlike there, nodes with
+ * NetworkUnavailable stay candidates, and come last. Passing the previous result as `before` only saves work.
  */
 export function announce(
   facts: AnnounceFacts,

@@ -456,7 +456,7 @@ export class LinkRules implements LinkView {
 
   /**
    * Follows MetalLB's gossip election. `gossip` names the owner, if any candidate is alive. With heartbeats, we keep answering for an
-   * address that we have lost until its new owner announces it, or until HAND_OVER_MS has passed.
+   * address that we have lost until its new owner announces it, or until HAND_OVER_MS has passed. A leaving speaker has no such deadline.
    */
   #followGossip(entry: AddressCandidates, gossip: ByGossip | undefined): void {
     const { self, electsByHeartbeat } = this.#common

@@ -166,7 +166,8 @@ export class StandIns {
 }
 
 /**
- * Returns the absent node's NIC that is probed on the link, and adds the member if there is none. A member needs an own address for that.
+ * Returns the absent node's NIC on this link, whose kernel is probed, and records `member` as that NIC at first. Returns undefined if the
+ * member has no IP of its own to probe, or belongs to the restarted speaker.
  */
 function watchNic({ boot, nics }: Absence, link: number, member: LinkMember): Nic | undefined {
   if (member.kernel.address === undefined || member.boot !== boot) return undefined

@@ -238,7 +238,10 @@ export const SETTLE_ROUND_MS = 2_000
 
 /** After a member is back, we wait this long to hear its better holds. Then we announce the addresses that we still hold. */
 export const ANNOUNCE_AGAIN_AFTER_INTERVALS = 2
-/** After another machine has announced our address, we wait this long for a heartbeat that explains it. Then we defend the address. */
+/**
+ * After another machine has announced our address, we wait this long for a heartbeat that explains it, and then defend the address. Against a
+ * member that does not hear us we defend at once, unless our hold is `Unused`.
+ */
 export const DEFEND_AFTER_INTERVALS = 3
 /** The rate limit for defending an address. A member that does not hear us announces every 1.1 s, and misleads our clients each time. */
 export const DEFEND_AGAINST_MEMBER_EVERY_MS = 1_000
@@ -280,7 +283,10 @@ export const LINK_CONCLUSION_LASTS_MS = 10_000
 
 // Conflicts
 
-/** An address is checked this long after a takeover: the last owner has stopped, and only rate limits can have delayed announcements. */
+/**
+ * An address that was announced without a probe is probed this long after the takeover, to find other machines that answer for it. By then
+ * the last owner has stopped answering.
+ */
 export const CHECK_TAKEN_AFTER_MS = 5_000
 /** An address is checked this long after another machine has claimed it: in a planned move that is the next owner. */
 export const CHECK_LAN_CLAIM_AFTER_MS = 1_000

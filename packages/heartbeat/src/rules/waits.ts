@@ -93,7 +93,7 @@ export class Waits {
     const former = this.#formerLinkOwners.get(address)
     const waits: readonly Wait[] = [
       { at: since, because: undefined },
-      ...(former === me.node ? [] : [afterDelays]), // The former owner does not wait for better candidates.
+      ...(former === me.node ? [] : [afterDelays]), // The former owner skips the delays for better candidates, its CNI agent and its route.
       { at: this.#successorUntil.get(address) ?? LONG_AGO, because: 'Successor' },
       { at: former === undefined ? LONG_AGO : this.#awaitFormer(former, me.node, since), because: 'FormerHolder' },
     ]

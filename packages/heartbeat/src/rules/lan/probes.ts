@@ -48,11 +48,11 @@ const PURPOSES: readonly string[] = Object.keys(PACES)
 export const PROBES_AT_ONCE: Readonly<Record<Pace, number>> = { new: 25, contested: 100, taken: 20, routine: 1 }
 /** A frame of each kind waits while the last second has this many frames. The table at the top of the file explains them. */
 const MAX_IN_WINDOW = { kernel: 12, gateway: 12, reminder: 11, routine: 9, repetition: 8, test: 6 } as const
-/** Replaces the limit of a reminder or repetition once no announcement has been sent for LATE_ANNOUNCEMENT_MS. */
+/** Takes the place of MAX_IN_WINDOW for a reminder or repetition, once no announcement has been sent for LATE_ANNOUNCEMENT_MS. */
 const MAX_BEFORE_LATE_ANNOUNCEMENT = 13
 /**
  * A switch's usual limit of ARP frames per second. A batch of more addresses exceeds that limit whatever we do, so it is not counted
- * against the budget, and goes out at its own pace.
+ * against the budget, and goes out at its own pace. Only checks after a takeover still slow down while a kernel is probed.
  */
 const FEW = 15
 

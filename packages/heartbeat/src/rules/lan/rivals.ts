@@ -48,7 +48,7 @@ const YIELD_DELAY_STEPS = {
   member: { besideBetter: 0, besideWorse: 4 },
   /** Gossip reaches nobody from this node. It may not reach the pods either, so it yields first. */
   alone: { besideBetter: 0, besideWorse: 1 },
-  /** Gossip has lost the rival. If that leaves the rival alone, the rival yields first. */
+  /** Gossip has lost the rival, or does not know its node. If the rival is alone, it yields first. */
   stranger: { besideBetter: 2, besideWorse: 3 },
 } as const
 

@@ -39,7 +39,7 @@ export type AnnouncementDecision = Announcement | NotAnnounced
 export interface Pass {
   /** The changes to send to the worker. */
   readonly deltas: readonly TableDelta[]
-  /** The decisions that have changed, each with the Service's previous decision. A Service can appear twice if a cordon has changed too. */
+  /** The decisions that have changed, each with the Service's previous decision. */
   readonly decided: readonly { readonly now: AnnouncementDecision; readonly before: AnnouncementDecision | undefined }[]
 }
 

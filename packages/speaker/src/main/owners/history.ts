@@ -115,7 +115,7 @@ export class History {
     return moves
   }
 
-  /** Updates what is known about the address, and returns a move if its traffic now goes to another node. */
+  /** Updates what is known about the address, and returns a move if another node takes it over. Correcting a first placement is no move. */
   #noteChange(change: OwnerChange, at: number): KeptMove | undefined {
     const { address, service, owner, standsInFor } = change
     const from = this.#stoodInFor.get(address) ?? this.#findFormerOwner(change)

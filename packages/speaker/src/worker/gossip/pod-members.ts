@@ -21,7 +21,8 @@ export function createPodMembers(self: string): PodMembers {
   // The last list that `update` has accepted.
   let known: ReadonlyMap<string, boolean> | undefined
   /**
-   * The nodes whose pod is new and has not been ready yet. A pod that turns unready later is not added, because its node may be alive or
+   * The nodes whose pod appeared after the first list, and has been neither ready nor heard yet.
+   * A pod that turns unready later is not added, because its node may be alive or
    * dead.
    */
   const starting = new Set<string>()

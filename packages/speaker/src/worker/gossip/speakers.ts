@@ -1,7 +1,8 @@
 /**
  * The other speakers of the cluster, as gossip and the list of pods show them: which exist, which are alive, and their MACs.
  *
- * layer2.ts and lifecycle.ts update this class, and the election reads it. A member is a speaker that gossip counts as alive.
+ * layer2.ts and lifecycle.ts update this class. The election reads it, and adds the MACs that it learns from heartbeats. A member is a
+ * speaker that gossip counts as alive.
  */
 import type { Ip, Mac } from '@clarion/inet'
 import type { Clock } from '@clarion/program'
