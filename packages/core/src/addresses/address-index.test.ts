@@ -202,3 +202,16 @@ describe('a plan reports that addresses become free', () => {
     ])
   })
 })
+
+test.each([
+  ['requests nothing', [a], true],
+  ['requests that address', [service({ name: 'a', ask: [FIRST] })], true],
+  ['requests another address', [service({ name: 'a', ask: [SECOND] })], false],
+  ['does not exist', [], false],
+])('whether a move keeps an address from others, if its Service %s', (_, named, isKept) => {
+  const index = indexWith(b, ...named)
+  const move = { at: 0, to: new Map([[a.key, [FIRST]]]), evicts: [], overrides: [] }
+  index.noteClaim(FIRST, claim(FIRST, service({ name: 'holder' }), { move }))
+  const kept = { row: 'Restored', refusal: { why: 'AddressTaken', ip: FIRST, by: a.key } }
+  expect(index.precedenceAt(FIRST, b, 0)).toEqual(isKept ? kept : { row: 'Ordinary' })
+})

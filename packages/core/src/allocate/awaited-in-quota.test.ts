@@ -16,11 +16,11 @@ const inCooldown: ClaimView = {
 }
 
 /** Decides about shop/web, whose namespace may have `limit` addresses. */
-function decideBeside(other: ClaimView, limit: number, now: number) {
+function decideBeside(other: ClaimView, limit: number, now: number, more: readonly ClaimView[] = []) {
   const web = service({ name: 'web' })
   const index = rebuildAddressIndex({
     services: new Map([[web.key, web]]),
-    claims: new Map([[other.address, other]]),
+    claims: new Map([other, ...more].map((one) => [one.address, one])),
     namespaces: new Map(),
     quotas: new Map([['team', quota('team', { namespaces: ['shop'], ipv4: limit })]]),
     config: { pools: [pool('lan', ['192.0.2.0/30'])], l2Advertisements: [], bgp: undefined },
@@ -44,6 +44,18 @@ test.each([
   ['it is of another namespace', claim('192.0.2.0', service({ name: 'missing', namespace: 'blog' }), { restoredAt: AT }), 0],
 ])('a restored claim stays if %s', (_, other, limit) => {
   const refusal = decideBeside(other, limit, AT + CLAIM_WAITS_MS)
+  expect(refusal).toMatchObject({ why: 'QuotaExceeded' })
+  expect(refusal).not.toHaveProperty('awaited')
+})
+
+test('an older restored claim of another namespace does not give way instead', () => {
+  const ofBlog = claim('192.0.2.1', service({ name: 'missing', namespace: 'blog' }), { pool: 'lan', restoredAt: AT - 1 })
+  expect(decideBeside(restored, 1, AT, [ofBlog])).toMatchObject({ awaited: { ip: '192.0.2.0', for: 'shop/missing' } })
+})
+
+test('a restored claim stays if a holder that is not awaited keeps its address in the quota', () => {
+  const holders = [...restored.holders, { service: 'shop/db', uid: 'uid-db', ports: [] } as const]
+  const refusal = decideBeside({ ...restored, holders, awaited: ['uid-missing'] }, 1, AT + CLAIM_WAITS_MS)
   expect(refusal).toMatchObject({ why: 'QuotaExceeded' })
   expect(refusal).not.toHaveProperty('awaited')
 })

@@ -202,6 +202,15 @@ describe('another node has the address on an interface, and its kernel answers',
     on.pass(60_000)
     expect(on.reported).toEqual(FIVE.map((address) => ({ ...conflict('warn', NODE_B, 'b'), address })))
   })
+  test('the conflict ends when it stops answering', () => {
+    const on = stage('warn', [NODE_B])
+    on.add([VIP])
+    on.take(VIP)
+    on.pass(1_000)
+    on.answerersOfAll = []
+    on.pass(600_000)
+    expect(on.reported).toEqual([conflict('warn', NODE_B, 'b'), { ...conflict('warn'), machine: undefined }])
+  })
   test('a printer that answers too counts first', () => {
     const on = stage('yield', [NODE_B, PRINTER])
     on.add([VIP])

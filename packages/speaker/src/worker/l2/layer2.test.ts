@@ -46,7 +46,7 @@ const host = (counting: readonly Link[], ports: readonly Link[] = []) =>
 const UNHEARD = { intervalMs: 100, returnAfterMs: 90_000 }
 
 /** Layer 2 of node a with gossip members and a responder that the test controls and records. */
-function stage(heartbeats?: HeartbeatOptions) {
+function stage(heartbeats?: HeartbeatOptions, { hasGossip = true } = {}) {
   const clock = virtualClock()
   const did: string[] = []
   const reports: FromWorker[] = []
@@ -111,7 +111,7 @@ function stage(heartbeats?: HeartbeatOptions) {
   const wire = {} as Required<ResponderOptions> & { onReachable(is: boolean): void }
   const idle = { setMeta() {}, links() {}, setPodAddress() {}, addKey() {}, stop() {}, health: () => 0, members: () => [] }
   const fast = new Layer2(
-    { node: 'a', gossip: {} as GossipOptions, exclude: [], heartbeats, refreshMs: 0 },
+    { node: 'a', gossip: hasGossip ? ({} as GossipOptions) : undefined, exclude: [], heartbeats, refreshMs: 0 },
     {
       ...memoryHost([]),
       openHeartbeats: () => ({ send() {}, drain() {}, kernelDrops: () => 0, close() {} }) as never,
@@ -255,6 +255,23 @@ test('the addresses of a lost member are taken over, and given back when it retu
   expect(did()).toEqual([`announce ${VIP}`])
   member('join', 'b', 'alive', 'a', 'b')
   expect(did()).toEqual([`withdraw ${VIP}`])
+})
+
+test('without gossip, the address of a pod that is gone is taken over, and given back when the new speaker claims it', async () => {
+  const { fast, wire, carrier, did, reports, rest } = stage(undefined, { hasGossip: false })
+  const setPods = (isReady: Record<string, boolean>) => fast.handle({ type: 'pods', nodes: new Map(Object.entries(isReady)) })
+  carrier(true)
+  setPods({ a: true, b: true })
+  fast.handle({ type: 'table', deltas: [{ do: 'set', entry: entry(VIP, 'b', 'a') }] })
+  fast.handle({ type: 'serve', secretKey: undefined })
+  await rest()
+  expect(did()).toEqual([])
+  setPods({ a: true })
+  expect(did()).toEqual([`announce ${VIP}`])
+  setPods({ a: true, b: false })
+  expect(did()).toEqual([])
+  wire.onForeign({ address: VIP, mac: mac('02:00:00:00:00:02'), link: 'eth0' })
+  expect([did(), reports.filter(({ type }) => type === 'foreign')]).toEqual([[`withdraw ${VIP}`], []])
 })
 
 test('a speaker that was declared dead, or lost a member that returns, announces its addresses again: another may have claimed them', async () => {
