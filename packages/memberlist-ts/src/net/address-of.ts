@@ -5,7 +5,7 @@ import type { SocketAddress } from './transport.ts'
 
 const OUTSIDE = '192.0.2.1' // RFC 5737: in no real network, so that the default route is used
 
-/** The bytes of a sender's address; undefined for invalid text. A zone id has a meaning only on this machine. */
+/** Parses a sender's address into bytes, or returns undefined. An IPv6 zone (`%eth0`) is dropped, because it is local. */
 export function endpointOf({ address, port }: SocketAddress): Endpoint | undefined {
   const addr = parseAddress(address.replace(/%.*$/, ''))
   return addr === undefined ? undefined : { addr, port }
@@ -15,13 +15,16 @@ export function socketAddressOf({ addr, port }: Endpoint): SocketAddress {
   return { address: addressText(addr), port }
 }
 
-/** The advertised address when bound to `address`: the same, or for a wildcard an address that others can reach. */
+/** Returns the address to advertise for a bind address. A wildcard is replaced by an address that peers can reach. */
 export async function advertisedAddress(address: string): Promise<Uint8Array | undefined> {
   const bytes = parseAddress(address)
   return bytes?.every((byte) => byte === 0) ? ((await defaultAddress()) ?? firstPrivateAddress()) : bytes
 }
 
-/** The source address of packets to the outside; connecting a UDP socket sends nothing. Bridges of containers have no default route. */
+/**
+ * Returns this host's source address on its default route, which avoids the addresses of container bridges. Connecting a UDP
+ * socket makes the kernel choose that address, and sends nothing.
+ */
 function defaultAddress(): Promise<Uint8Array | undefined> {
   const socket = createSocket('udp4')
   return new Promise((resolve) => {

@@ -6,61 +6,67 @@ export type Happening = SwimEvent extends infer E ? (E extends SwimEvent ? Omit<
 
 const NOT_DUE = Number.POSITIVE_INFINITY
 
-/** Runs the rules on a clock: feeds them with events, does their effects in order, and wakes them at their times. */
+/**
+ * Drives the pure SWIM state machine: passes events to `step`, performs the effects in order, and keeps one timer for its ticks.
+ */
 export class Engine {
   readonly #swim: Swim
   readonly #clock: Clock
   readonly #perform: (effect: Effect) => void
-  readonly #todo: Effect[] = []
-  #isDoing = false
+  readonly #pendingEffects: Effect[] = []
+  #isPerforming = false
   #isStopped = false
-  #armedFor = NOT_DUE
-  #armedUntil = NOT_DUE
-  #disarm = () => {}
+  /** The window in which the running timer may fire. It is one instant unless the clock uses slack. */
+  #timerDueAt = NOT_DUE
+  #timerLatestAt = NOT_DUE
+  #cancelTimer = () => {}
 
-  /** `perform` does not throw. */
+  /** `perform` must not throw, because no further effect would then be performed. */
   constructor(swim: Swim, clock: Clock, perform: (effect: Effect) => void) {
     this.#swim = swim
     this.#clock = clock
     this.#perform = perform
   }
 
-  /** All direct effects are done when this returns, unless it is called from inside an effect: then it is next in line. */
+  /**
+   * Applies an event, performs its effects, and returns them. If an effect itself feeds an event, the new effects are queued
+   * behind the pending ones.
+   */
   feed(happening: Happening): readonly Effect[] {
     if (this.#isStopped) return []
     const effects = step(this.#swim, { ...happening, now: this.#clock.now() })
-    for (const effect of effects) this.#todo.push(effect)
-    this.#doAll()
-    this.#arm()
+    for (const effect of effects) this.#pendingEffects.push(effect)
+    this.#performEffects()
+    this.#scheduleTick()
     return effects
   }
 
   stop(): void {
     this.#isStopped = true
-    this.#disarm()
+    this.#cancelTimer()
   }
 
-  #doAll(): void {
-    if (this.#isDoing) return
-    this.#isDoing = true
-    for (const effect of this.#todo) this.#perform(effect) // includes events that are pushed meanwhile
-    this.#todo.length = 0
-    this.#isDoing = false
+  #performEffects(): void {
+    if (this.#isPerforming) return
+    this.#isPerforming = true
+    for (const effect of this.#pendingEffects) this.#perform(effect) // also visits effects that are queued meanwhile
+    this.#pendingEffects.length = 0
+    this.#isPerforming = false
   }
 
-  #arm(): void {
+  #scheduleTick(): void {
     const due = this.#isStopped ? NOT_DUE : nextDue(this.#swim)
     const latest = this.#clock.usesSlack ? latestDue(this.#swim) : due
-    if (due === this.#armedFor && latest === this.#armedUntil) return
-    this.#disarm()
-    this.#armedFor = due
-    this.#armedUntil = latest
-    this.#disarm =
+    if (due === this.#timerDueAt && latest === this.#timerLatestAt) return
+    this.#cancelTimer()
+    this.#timerDueAt = due
+    this.#timerLatestAt = latest
+    this.#cancelTimer =
       due === NOT_DUE ? () => {} : this.#clock.after(Math.max(0, due - this.#clock.now()), () => this.#wake(), latest - due)
   }
 
   #wake(): void {
-    this.#armedFor = NOT_DUE
+    this.#timerDueAt = NOT_DUE
     this.feed({ type: 'tick' })
   }
 }

@@ -3,29 +3,29 @@ import type { Clock } from './clock.ts'
 import { StreamReader } from './stream-reader.ts'
 import type { SocketAddress, Stream, Transport } from './transport.ts'
 
-/** The common parts of a node's connections. */
+/** The settings that all TCP connections of a node share. */
 export interface StreamSettings {
   readonly transport: Transport
   readonly clock: Clock
   readonly sealing: Sealing
   readonly compress: boolean
-  /** Runs it and catches every exception. */
+  /** Calls `run`, and logs an exception under the name `what` instead of throwing it. */
   readonly safely: (what: string, run: () => void) => void
 }
 
 export interface ExchangeTimeout {
   readonly ms: number
-  /** Whether the wait for the answer is as long again as that for the connection. */
+  /** Whether the timeout restarts once the connection is open. Otherwise `ms` covers connecting and the answer together. */
   readonly renewed: boolean
-  /** The wait for the connection has ended, and that for the answer begins. */
+  /** Called when the connection is open, before the request is written. */
   readonly onConnected?: (() => void) | undefined
 }
 
 export type StreamAnswer = { readonly message: StreamMessage } | { readonly failed: string }
 
 /**
- * Dials, sends one message and reads the answer.
- * @returns cancels; then nothing is reported any more
+ * Connects, sends one message, and passes the answer or the failure to `done`.
+ * @returns a function that cancels the exchange without calling `done`
  */
 export function exchange(
   { transport, clock, sealing, compress, safely }: StreamSettings,
@@ -39,13 +39,13 @@ export function exchange(
   const finish = (answer?: StreamAnswer) => {
     if (isOver) return
     isOver = true
-    stopWaiting()
+    cancelTimeout()
     stopDialling()
     stream?.close()
     if (answer !== undefined) done(answer)
   }
-  const late = () => finish({ failed: 'no answer in time' })
-  let stopWaiting = clock.after(timeout.ms, late)
+  const onTimeout = () => finish({ failed: 'no answer in time' })
+  let cancelTimeout = clock.after(timeout.ms, onTimeout)
   let stopDialling = () => {}
   const cancelDial = transport.dial(to, {
     failed: (reason) => finish({ failed: reason }),
@@ -53,8 +53,8 @@ export function exchange(
       stream = opened
       stopDialling = () => {}
       if (timeout.renewed) {
-        stopWaiting()
-        stopWaiting = clock.after(timeout.ms, late)
+        cancelTimeout()
+        cancelTimeout = clock.after(timeout.ms, onTimeout)
       }
       if (timeout.onConnected !== undefined) safely('onConnected', timeout.onConnected)
       const reader = new StreamReader(sealing, false)
@@ -69,6 +69,7 @@ export function exchange(
       opened.write(encodeStream(message, sealing, { compress, dialling: true }))
     },
   })
+  // A transport may have opened the connection already, and then there is no dial left to cancel.
   if (stream === undefined) stopDialling = cancelDial
   return () => finish()
 }

@@ -9,24 +9,25 @@ export interface JoinRules {
   readonly onConnected: (() => void) | undefined
 }
 
-/** The caller's text, and once its host is resolved, one of its addresses. */
-interface Place {
+/** A peer that is still to be joined: the caller's text, and one of its addresses once the host is resolved. */
+interface JoinTarget {
   readonly text: string
   readonly to?: SocketAddress
 }
 
 /**
- * Exchanges states with every address of every host, one after the other. Callbacks, so that it runs on a virtual clock.
- * @returns how many could be merged; rejects with AggregateError when not one could, and when it was stopped
+ * Does a push/pull with every address of every host, one after the other. The steps are chained by callbacks and not by `await`,
+ * so that a virtual clock can run them synchronously.
+ * @returns the number of successful exchanges. Rejects with AggregateError if all failed, and with the signal's reason on abort.
  */
 export function join(exchanges: Exchanges, texts: readonly string[], rules: JoinRules, signal?: AbortSignal): Promise<number> {
   return new Promise((done, reject) => {
-    const places: Place[] = texts.map((text) => ({ text }))
+    const targets: JoinTarget[] = texts.map((text) => ({ text }))
     const errors: Error[] = []
     let merged = 0
     let cancel = () => {}
-    const stop = () => {
-      places.length = 0
+    const onAbort = () => {
+      targets.length = 0
       reject(signal?.reason)
       cancel()
     }
@@ -34,39 +35,39 @@ export function join(exchanges: Exchanges, texts: readonly string[], rules: Join
       errors.push(new Error(`${text}: ${reason}`))
       rules.failed(text, reason)
     }
-    const next = () => {
-      const place = places.shift()
-      if (place === undefined) finish()
-      else if (place.to === undefined) lookUp(place.text)
+    const joinNext = () => {
+      const target = targets.shift()
+      if (target === undefined) finish()
+      else if (target.to === undefined) lookUp(target.text)
       else {
         const onEnd = (reason: string | undefined): void => {
           if (reason === undefined) merged++
-          else fail(place.text, reason)
-          next()
+          else fail(target.text, reason)
+          joinNext()
         }
-        cancel = exchanges.pushPull(place.to, true, onEnd, rules.onConnected)
+        cancel = exchanges.pushPull(target.to, true, onEnd, rules.onConnected)
       }
     }
     const lookUp = (text: string) => {
       const address = parseJoinAddress(text, rules.defaultPort)
       if (address === undefined || (rules.requireNodeNames && address.name === '')) {
         fail(text, address === undefined ? 'not of the form [name/]host[:port]' : 'a node name is required')
-        next()
+        joinNext()
         return
       }
-      resolve(address, (found) => {
-        if (found.length === 0) fail(text, 'no such host')
-        if (signal?.aborted !== true) places.unshift(...found.map((to) => ({ text, to })))
-        next()
+      resolve(address, (addresses) => {
+        if (addresses.length === 0) fail(text, 'no such host')
+        if (signal?.aborted !== true) targets.unshift(...addresses.map((to) => ({ text, to })))
+        joinNext()
       })
     }
     const finish = () => {
-      signal?.removeEventListener('abort', stop)
+      signal?.removeEventListener('abort', onAbort)
       if (merged > 0 || texts.length === 0) done(merged)
       else reject(new AggregateError(errors, `joined nobody: ${errors.map(({ message }) => message).join('; ')}`))
     }
-    signal?.addEventListener('abort', stop, { once: true })
-    if (signal?.aborted === true) stop()
-    next()
+    signal?.addEventListener('abort', onAbort, { once: true })
+    if (signal?.aborted === true) onAbort()
+    joinNext()
   })
 }

@@ -1,6 +1,6 @@
 /**
- * Gossip keys that change while the cluster runs. A message is accepted with any of them. Messages to an address use the key that it used
- * last, because it may have no other. An address with the newest key changes to that one, and then the former key is forgotten.
+ * Rotates gossip keys while the cluster runs. A message is accepted with any known key. A peer is sent the key that it used last,
+ * because it may have no other, and now and then a copy with the newest. Once no peer uses a former key, that key is forgotten.
  *
  * A key can have aliases: the keys that other programs derive from the same secret. They are accepted and replaced together with it. A
  * member that has both changes to the key itself, in the same way as from a former key.
@@ -12,28 +12,29 @@
 import type { Sealing } from '../wire/index.ts'
 import type { Clock } from './clock.ts'
 
-/** An address that uses another key gets a packet with the newest as well this often. It costs a member with one key a line in its log. */
+/** A peer that uses another key also gets a copy with the newest key this often. If it lacks that key, it logs an error. */
 const OFFER_MS = 10_000
-/** A former key is kept for this time after its replacement, for members without a message since then, */
+/** A replaced key is kept at least this long, for members that have sent nothing since the replacement. */
 const KEEP_MS = 600_000
-/** and for this time after an address used it last: a member with one key may return from a long cut. */
+/** A replaced key is also kept this long after a peer last used it, because that peer may return from a long partition. */
 const KEEP_FOR_ADDRESS_MS = 86_400_000
-/** For this time after a member has used an alias, an unheard address may belong to a member of the same kind. */
+/** An alias counts as in use this long after a member used it. Peers that we have not heard yet then get a copy with it. */
 const ALIAS_IN_USE_MS = 60_000
 const FORGET_EVERY_MS = 10_000
-/** Aliases do not count. */
+/** The limit on stored keys, without their aliases. */
 const MAX_KEYS = 8
-/** Only members with a key are accepted; a replayed packet may come from any address, though. */
+/** The limit on remembered peers. Only holders of a key can seal a packet, but anybody can replay one from any address. */
 const MAX_ADDRESSES = 10_000
 
 interface Key {
   readonly bytes: Uint8Array
   isAlias: boolean
-  /** It is undefined for the newest key and its aliases. */
+  /** When a newer key replaced this one. It is undefined for the newest key and its aliases. */
   replacedAt: number | undefined
   heardAt: number
 }
 
+/** The key that one peer used last, and when that peer is next offered the newest key. */
 interface Use {
   readonly key: Key
   readonly heardAt: number
@@ -60,7 +61,7 @@ export class Keyring {
     }
   }
 
-  /** A cluster that was started without a key stays without. */
+  /** Makes this key the newest. It does nothing on a node that started without encryption. */
   add(bytes: Uint8Array, aliases: readonly Uint8Array[] = []): void {
     if (this.#keys.length === 0) return
     for (const key of this.#keys) key.replacedAt ??= this.#clock.now()
@@ -79,38 +80,42 @@ export class Keyring {
     this.#keepOnly((key) => key === this.#keys[0] || !isSame(key.bytes, bytes))
   }
 
+  /** Records that a message from this address was sealed with this key. */
   heard(address: string, bytes: Uint8Array): void {
     const key = this.#keys.find((installed) => installed.bytes === bytes)
     if (key === undefined) return
     key.heardAt = this.#clock.now()
     const { offerAt = 0 } = this.#uses.get(address) ?? {}
-    this.#uses.delete(address) // the one with the last message is at the end
+    this.#uses.delete(address) // moves the entry to the end, so that the longest silent peer is evicted first
     this.#uses.set(address, { key, heardAt: key.heardAt, offerAt })
     const [oldest] = this.#uses.keys()
     if (this.#uses.size > MAX_ADDRESSES && oldest !== undefined) this.#uses.delete(oldest)
   }
 
-  /** An unheard address gets a copy with each key, and with each alias that is in use. */
+  /**
+   * Returns one sealing for each copy of a packet to this address. A peer that we have not heard yet gets a copy with each key,
+   * and with each alias that is in use.
+   */
   to(address: string): readonly Sealing[] {
     const now = this.#clock.now()
-    this.#forget(now)
+    this.#forgetUnusedKeys(now)
     const [newest] = this.#keys
     const use = this.#uses.get(address)
     if (newest === undefined || use?.key === newest || this.#keys.length === 1) return [this.sealing]
     if (use === undefined) {
       const likely = this.#keys.filter(({ isAlias, heardAt }) => !isAlias || now - heardAt < ALIAS_IN_USE_MS)
-      return likely.map((key) => this.#with(key))
+      return likely.map((key) => this.#sealingWith(key))
     }
-    if (now < use.offerAt) return [this.#with(use.key)]
+    if (now < use.offerAt) return [this.#sealingWith(use.key)]
     use.offerAt = now + OFFER_MS
-    return [this.#with(use.key), this.#with(newest)]
+    return [this.#sealingWith(use.key), this.#sealingWith(newest)]
   }
 
-  /** The keys for dialling: in this order, until one is accepted. */
+  /** Returns the sealings to try for a TCP request, beginning with the key that the peer used last. */
   toDial(address: string): readonly Sealing[] {
     const last = this.#uses.get(address)?.key
     const keys = last === undefined ? this.#keys : [last, ...this.#keys.filter((key) => key !== last)]
-    return keys.length < 2 ? [this.sealing] : keys.map((key) => this.#with(key))
+    return keys.length < 2 ? [this.sealing] : keys.map((key) => this.#sealingWith(key))
   }
 
   /** Addresses that last used a former key, or an alias of one. */
@@ -118,11 +123,11 @@ export class Keyring {
     return Array.from(this.#uses).flatMap(([address, { key }]) => (key.replacedAt === undefined ? [] : [address]))
   }
 
-  #with(key: Key): Sealing {
+  #sealingWith(key: Key): Sealing {
     return { ...this.sealing, keys: [key, ...this.#keys.filter((installed) => installed !== key)].map(({ bytes }) => bytes) }
   }
 
-  #forget(now: number): void {
+  #forgetUnusedKeys(now: number): void {
     if (this.#keys.at(-1)?.replacedAt === undefined || now < this.#forgetAt) return
     this.#forgetAt = now + FORGET_EVERY_MS
     const inUse = new Set<Key>()

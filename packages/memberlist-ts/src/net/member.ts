@@ -12,8 +12,12 @@ export interface Member {
 }
 
 /**
- * join: alive now, and was unknown, dead or left. leave: dead or left now, by the member's state. update: other metadata. accused: others
- * count us, `member`, as dead, or have done so. conflict: `other` claims the name of `member` from another address and was ignored.
+ * A change of membership.
+ * - join: the member is alive, and was unknown, dead or left.
+ * - leave: the member is dead or has left, as its `state` says.
+ * - update: the member has new metadata.
+ * - accused: another node has declared this node (`member`) dead.
+ * - conflict: `other` uses the name of `member` at another address, and was ignored.
  */
 export type MemberEvent =
   | { readonly type: 'join' | 'leave' | 'update' | 'accused'; readonly member: Member }

@@ -3,21 +3,21 @@ import type { SocketAddress, TransportEvents } from './transport.ts'
 
 /** A LAN in memory, for whole clusters on a virtual clock: the same clock and seed give the same history. Addresses are text, without ports. */
 export interface MemoryNetwork {
-  /** No traffic passes between the two any more, in neither direction; data of a connection is lost meanwhile. */
+  /** Drops all traffic between two addresses, in both directions. That includes the data of open connections. */
   cut(a: string, b: string): void
   heal(a: string, b: string): void
-  /** From now on this share (0..1) of the packets from a to b is lost. Connections repeat lost data and notice nothing. */
+  /** Drops this share (0 to 1) of the UDP packets from a to b. Connections are unaffected, as TCP would retransmit. */
   lose(a: string, b: string, share: number): void
   /** Packets that arrived so far. */
   readonly packets: number
   readonly lan: MemoryNetworkInside
 }
 
-/** The inner side, for `memoryTransport`. */
+/** The part of the network that `memoryTransport` uses to bind and to send. */
 export interface MemoryNetworkInside {
   readonly bound: Map<string, TransportEvents>
   freePort(): number
-  /** Runs when it has arrived; never if it is lost. */
+  /** Calls `arrived` after the network's latency, unless the data is lost. */
   carry(kind: 'packet' | 'stream', from: SocketAddress, to: SocketAddress, arrived: () => void, isHandshake?: boolean): void
 }
 
@@ -43,10 +43,10 @@ export function memoryNetwork(world: { clock: Clock; random: () => number; laten
       bound: new Map(),
       freePort: () => nextPort++,
       carry(kind, from, to, arrived) {
-        const way = pair(from.address, to.address)
-        if (kind === 'packet' && random() < (losses.get(way) ?? 0)) return
+        const direction = pair(from.address, to.address)
+        if (kind === 'packet' && random() < (losses.get(direction) ?? 0)) return
         clock.after(latencyMs, () => {
-          if (cuts.has(way)) return
+          if (cuts.has(direction)) return
           if (kind === 'packet') packets++
           arrived()
         })

@@ -2,35 +2,37 @@ import type { SocketAddress, Transport, TransportEvents, TransportFactory } from
 
 /** A transport that can be bound again while it is used. */
 export interface MovingTransport extends Transport {
-  /** Binds there, on the same port, before the old address is closed. Rejects and changes nothing if that is impossible. */
+  /**
+   * Binds the same port at the new address, and then closes the old sockets. If binding fails, it rejects and changes nothing.
+   */
   move(address: string): Promise<void>
 }
 
 export async function movingTransport(open: TransportFactory, bind: SocketAddress): Promise<MovingTransport> {
-  let now = await open(bind)
+  let current = await open(bind)
   let events: TransportEvents | undefined
   let isClosed = false
   return {
     get local() {
-      return now.local
+      return current.local
     },
     listen(on) {
       events = on
-      now.listen(on)
+      current.listen(on)
     },
-    send: (to, packet, failed) => now.send(to, packet, failed),
-    dial: (to, on) => now.dial(to, on),
+    send: (to, packet, failed) => current.send(to, packet, failed),
+    dial: (to, on) => current.dial(to, on),
     async move(address) {
-      const next = await open({ address, port: now.local.port })
+      const next = await open({ address, port: current.local.port })
       if (isClosed) return next.close()
       if (events !== undefined) next.listen(events)
-      const before = now
-      now = next
-      await before.close()
+      const previous = current
+      current = next
+      await previous.close()
     },
     close() {
       isClosed = true
-      return now.close()
+      return current.close()
     },
   }
 }

@@ -20,6 +20,7 @@ export interface Hooks {
    * here. Without this hook the name stays there until its node has left or is forgotten.
    */
   isFormerSelf?(there: Member): boolean
+  /** Returns bytes to attach to each ack by UDP. The prober gets them in `pingComplete`. */
   ackPayload?(): Uint8Array
   pingComplete?(member: Member, roundTripMs: number, payload: Uint8Array | null): void
   /** The member has answered a probe of this node neither directly nor through others. */
@@ -42,24 +43,27 @@ export interface MemberlistOptions {
   readonly bindAddress: string
   /** 0: any free port. */
   readonly bindPort: number
-  /** The address for peers; default: the bound one; for the wildcard, this host's address on its default route, else its first private one. */
+  /**
+   * The address that peers connect to. It defaults to `bindAddress`. If that is a wildcard, it defaults to this host's address on
+   * its default route, or else to its first private address.
+   */
   readonly advertiseAddress?: string
   readonly advertisePort?: number
-  /** 16, 24 or 32 bytes each, the first one seals. None: plaintext. */
+  /** AES keys of 16, 24 or 32 bytes. The first encrypts, and all decrypt. Without a key, gossip is plaintext. */
   readonly secretKeys?: readonly Uint8Array[]
   readonly label?: string
   /** Default: `lanConfig()`. */
   readonly config?: Config
   /** Versions of the application protocol on top. Default 0/0/0, as MetalLB. */
   readonly delegateVersions?: DelegateVersions
-  /** At most 512 bytes. */
+  /** This node's metadata, which all members see. It may have 512 bytes. */
   readonly meta?: Uint8Array
   readonly hooks?: Hooks
   readonly clock?: Clock
-  /** In [0, 1), for picks and delays; keys and nonces never come from it. */
+  /** Replaces Math.random for the choice of peers and for jitter. Keys and nonces never come from it. */
   readonly random?: () => number
   readonly transport?: TransportFactory
   readonly log?: Log
-  /** Every dropped input, with its reason. */
+  /** Called with the reason whenever input is dropped. */
   readonly onDrop?: (word: string, count: number) => void
 }

@@ -2,7 +2,7 @@ import type { RuleHooks } from '../rules/index.ts'
 import { memberOf } from './member.ts'
 import type { Hooks, Log } from './options.ts'
 
-/** The protocol does not stop for an exception in the application: it is logged, and the hook counts as missing. */
+/** Calls a hook of the application. If it throws, this logs the error and returns undefined, so that gossip goes on. */
 export function guarded<T>(log: Log, what: string, run: () => T): T | undefined {
   try {
     return run()

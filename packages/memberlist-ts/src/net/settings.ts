@@ -9,6 +9,7 @@ export interface Settings {
   readonly config: Config
   readonly name: NodeName
   readonly sealing: Sealing
+  /** The six version bytes that this node announces (rules/versions.ts). */
   readonly vsn: Uint8Array
   readonly meta: Uint8Array | null
   readonly isAllowed: (addr: Uint8Array) => boolean

@@ -3,7 +3,7 @@ import type { Stream } from './transport.ts'
 
 const LINGER_MS = 1000
 
-/** A TCP socket as a stream. Errors of a connection are its end; the protocol does not depend on the reason. */
+/** Wraps a TCP socket as a Stream. An error is reported as a plain close, because the protocol does not need the reason. */
 export function socketStream(socket: Socket): Stream {
   let isOver = false
   socket.on('error', () => {}) // 'close' follows

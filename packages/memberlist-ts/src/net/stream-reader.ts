@@ -1,14 +1,15 @@
 import { type DecodedStream, decodeStream, type Sealing, type StreamPlace } from '../wire/index.ts'
 
-const FIRST_SIZE = 4096
+const INITIAL_BUFFER_BYTES = 4096
 
 /** Collects the bytes of one direction of a connection until they make a message. */
 export class StreamReader {
   readonly #sealing: Sealing
   readonly #accepting: boolean
-  #buffer = new Uint8Array(FIRST_SIZE)
+  #buffer = new Uint8Array(INITIAL_BUFFER_BYTES)
   #length = 0
-  #atLeast = 1
+  /** Decoding is tried again only when the buffer has this many bytes, and continues at `#resume`. */
+  #neededLength = 1
   #resume: StreamPlace | undefined
 
   constructor(sealing: Sealing, accepting: boolean) {
@@ -20,14 +21,14 @@ export class StreamReader {
     return this.#length
   }
 
-  /** The message or the drop, or undefined while more is needed. */
+  /** Adds received bytes. Returns the message, the reason to drop it, or undefined while it is incomplete. */
   push(bytes: Uint8Array): Exclude<DecodedStream, { more: true }> | undefined {
     this.#append(bytes)
-    if (this.#length < this.#atLeast) return undefined
+    if (this.#length < this.#neededLength) return undefined
     const buffered = this.#buffer.subarray(0, this.#length)
     const read = decodeStream(buffered, this.#sealing, { accepting: this.#accepting, resume: this.#resume })
     if (!('more' in read)) return read
-    this.#atLeast = read.atLeast
+    this.#neededLength = read.atLeast
     this.#resume = read.resume
     return undefined
   }

@@ -1,23 +1,26 @@
 import type { Clock } from './clock.ts'
 
-/** Promises for broadcasts in progress, each with a time limit. */
+/**
+ * Lets callers await a broadcast. The pure rules have no promises, so they carry a number, the ticket, and report it when the
+ * broadcast has been sent often enough.
+ */
 export class Tickets {
   readonly #clock: Clock
-  readonly #waiting = new Map<number, (isTold: boolean) => void>()
+  readonly #waiting = new Map<number, (isFinished: boolean) => void>()
   #last = 0
 
   constructor(clock: Clock) {
     this.#clock = clock
   }
 
-  /** `start` gets the number to finish; true when it was finished in time. */
+  /** Passes a new ticket to `start`. Resolves to true if `finish` is called with it in time, and otherwise to false. */
   wait(timeoutMs: number, start: (ticket: number) => void): Promise<boolean> {
     return new Promise((resolve) => {
       const ticket = ++this.#last
       const stop = this.#clock.after(timeoutMs, () => this.#end(ticket, false))
-      this.#waiting.set(ticket, (isTold) => {
+      this.#waiting.set(ticket, (isFinished) => {
         stop()
-        resolve(isTold)
+        resolve(isFinished)
       })
       start(ticket)
     })
@@ -31,9 +34,9 @@ export class Tickets {
     for (const ticket of [...this.#waiting.keys()]) this.#end(ticket, false)
   }
 
-  #end(ticket: number, isTold: boolean): void {
+  #end(ticket: number, isFinished: boolean): void {
     const waiting = this.#waiting.get(ticket)
     this.#waiting.delete(ticket)
-    waiting?.(isTold)
+    waiting?.(isFinished)
   }
 }

@@ -9,14 +9,14 @@ export interface Stream {
   write(bytes: Uint8Array): void
   /** Flushes what was written, then ends both directions. */
   close(): void
-  /** Must be called once, at once: earlier data is not kept. */
+  /** Registers the handlers. Call it once, as soon as the stream is open, because earlier data may be lost. */
   listen(on: { data(bytes: Uint8Array): void; closed(): void }): void
 }
 
 export interface TransportEvents {
   packet(bytes: Uint8Array, from: SocketAddress): void
   stream(stream: Stream, from: SocketAddress): void
-  /** A fault of this machine; the transport continues. */
+  /** Reports an error of a local socket. The transport keeps running. */
   trouble(reason: string): void
 }
 
@@ -26,10 +26,10 @@ export interface Transport {
   listen(on: TransportEvents): void
   /** `failed` reports an error that this machine notices at once; a packet lost on the way causes none. */
   send(to: SocketAddress, packet: Uint8Array, failed: (reason: string) => void): void
-  /** Exactly one of the two is called, unless the returned function cancels it. */
+  /** Opens a connection, and calls either `open` or `failed`. The returned function cancels the attempt. */
   dial(to: SocketAddress, on: { open(stream: Stream): void; failed(reason: string): void }): () => void
   close(): Promise<void>
 }
 
-/** Binds; port 0 requests any port that is free for both kinds. */
+/** Binds a transport. Port 0 requests any port that is free for both UDP and TCP. */
 export type TransportFactory = (bind: SocketAddress) => Promise<Transport>

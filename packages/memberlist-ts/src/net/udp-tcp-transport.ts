@@ -3,9 +3,9 @@ import { connect, createServer, isIPv6, type Server, type Socket } from 'node:ne
 import { socketStream } from './socket-stream.ts'
 import type { SocketAddress, Transport, TransportFactory } from './transport.ts'
 
-const RECEIVE_BUFFER = 2 * 1024 * 1024 // PROTOCOL.md#transport
-const MIN_RECEIVE_BUFFER = 64 * 1024
-const PORT_ATTEMPTS = 10 // for a port that is free for both
+const RECEIVE_BUFFER_BYTES = 2 * 1024 * 1024 // PROTOCOL.md#transport
+const MIN_RECEIVE_BUFFER_BYTES = 64 * 1024
+const PORT_ATTEMPTS = 10 // with port 0, the TCP port that the kernel picks may be taken for UDP
 const MAX_SOCKETS = 512 // including those that linger after their answer
 
 /** UDP and TCP on one address and port, by Node's sockets. */
@@ -14,7 +14,7 @@ export const udpTcpTransport: TransportFactory = (bind) => openTransport(bind, u
 /** Returns the descriptor of a UDP socket that is bound to the address, or throws. The transport closes it. */
 export type OpenUdp = (bind: SocketAddress) => number
 
-/** The same on a UDP socket of the caller's, which can have options that Node does not offer, such as a priority. */
+/** Like `udpTcpTransport`, but the caller opens the UDP socket. It can then set options that Node lacks, such as a priority. */
 export const udpTcpTransportWith =
   (openUdp: OpenUdp): TransportFactory =>
   (bind) =>
@@ -37,7 +37,7 @@ function transportOn(server: Server, udp: UdpSocket, local: SocketAddress): Tran
   const sockets = new Set<Socket>()
   const isIpv6 = isIPv6(local.address)
   let isClosed = false
-  const keep = (socket: Socket) => {
+  const trackAsStream = (socket: Socket) => {
     sockets.add(socket)
     socket.once('close', () => sockets.delete(socket))
     return socketStream(socket)
@@ -45,12 +45,12 @@ function transportOn(server: Server, udp: UdpSocket, local: SocketAddress): Tran
   return {
     local,
     listen(on) {
-      udp.on('message', (bytes, { address, port }) => on.packet(bytes, { address: plain(address), port }))
+      udp.on('message', (bytes, { address, port }) => on.packet(bytes, { address: unmapIpv4(address), port }))
       udp.on('error', (error) => on.trouble(error.message))
       server.on('error', (error) => on.trouble(error.message))
       server.on('connection', (socket) => {
-        const from = { address: plain(socket.remoteAddress ?? ''), port: socket.remotePort ?? 0 }
-        on.stream(keep(socket), from)
+        const from = { address: unmapIpv4(socket.remoteAddress ?? ''), port: socket.remotePort ?? 0 }
+        on.stream(trackAsStream(socket), from)
       })
     },
     send(to, packet, failed) {
@@ -62,7 +62,7 @@ function transportOn(server: Server, udp: UdpSocket, local: SocketAddress): Tran
     dial(to, on) {
       if (isClosed) return () => {}
       const socket = connect({ host: to.address, port: to.port })
-      const stream = keep(socket)
+      const stream = trackAsStream(socket)
       const failed = (error: Error) => on.failed(error.message)
       socket.once('error', failed)
       socket.once('connect', () => {
@@ -104,7 +104,7 @@ function listenTcp({ address, port }: SocketAddress): Promise<Server> {
 function bindUdp({ address, port }: SocketAddress, openUdp: OpenUdp | undefined): Promise<UdpSocket> {
   return new Promise((resolve, reject) => {
     const place = openUdp === undefined ? { address, port } : { fd: openUdp({ address, port }) }
-    // All targets are addresses, so there is nothing to look up, and no wait for the next turn of the loop.
+    // All targets are IP addresses. Node's default lookup would still delay each send by one tick.
     const udp = createSocket({
       type: isIPv6(address) ? 'udp6' : 'udp4',
       lookup: (host, _options, callback) => callback(null, host, isIPv6(host) ? 6 : 4),
@@ -118,20 +118,20 @@ function bindUdp({ address, port }: SocketAddress, openUdp: OpenUdp | undefined)
   })
 }
 
-/** As large as the kernel allows, halving on refusal. */
+/** Enlarges the receive buffer, so that bursts are not dropped. If the kernel refuses a size, half of it is tried. */
 function growReceiveBuffer(udp: UdpSocket): void {
-  for (let size = RECEIVE_BUFFER; size >= MIN_RECEIVE_BUFFER; size /= 2) {
+  for (let size = RECEIVE_BUFFER_BYTES; size >= MIN_RECEIVE_BUFFER_BYTES; size /= 2) {
     try {
       udp.setRecvBufferSize(size)
       return
     } catch {
-      // refused: the next smaller one
+      // The loop tries the next smaller size.
     }
   }
 }
 
-/** A socket for both families knows IPv4 addresses in their mapped form only. */
-const plain = (address: string): string => address.replace(/^::ffff:(?=.*\.)/, '')
+/** Turns `::ffff:192.0.2.1`, as a dual-stack socket reports an IPv4 peer, into `192.0.2.1`. */
+const unmapIpv4 = (address: string): string => address.replace(/^::ffff:(?=.*\.)/, '')
 
 function portOf(server: Server): number {
   const address = server.address()

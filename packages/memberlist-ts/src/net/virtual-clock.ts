@@ -1,9 +1,9 @@
 import type { Clock } from './clock.ts'
 
 export interface VirtualClock extends Clock {
-  /** Lets so much time pass and runs, in order, all timers that fall due meanwhile, also those set up on the way. */
+  /** Advances the time, and runs the timers that fall due in order, including those that they start. */
   advance(ms: number): void
-  /** The same for programs with promises: before each timer and at the end all promises settle that depend only on other promises. */
+  /** Like `advance`, for code with promises: pending microtasks run before each timer and at the end. */
   pass(ms: number): Promise<void>
   /** Time passes and nothing runs, as while a machine is suspended. */
   sleep(ms: number): void
@@ -16,7 +16,7 @@ interface Alarm {
   readonly run: () => void
 }
 
-/** More timers at one moment show an endless loop, which would hang the test. */
+/** If more timers than this run at one instant, they form an endless loop. The clock then throws, so that no test hangs. */
 const MAX_AT_ONCE = 200_000
 
 /** Time that passes only by calls: thirty seconds of a cluster take milliseconds, and are always the same. */
@@ -25,7 +25,7 @@ export function virtualClock(start = 0): VirtualClock {
   let ranAtOnce = 0
   const alarms: Alarm[] = [] // by time, then in the order of their calls
 
-  /** Whether there was one. */
+  /** Runs the earliest timer that is due by `until`. Returns false if there is none. */
   const runNext = (until: number): boolean => {
     const [next] = alarms
     if (next === undefined || next.at > until) return false
@@ -41,11 +41,11 @@ export function virtualClock(start = 0): VirtualClock {
     now: () => now,
     after(ms, run) {
       const alarm = { at: now + Math.max(0, ms), run }
-      alarms.splice(placeOf(alarm.at, alarms), 0, alarm)
+      alarms.splice(firstIndexAfter(alarm.at, alarms), 0, alarm)
       return () => {
-        let place = placeOf(alarm.at, alarms) - 1
-        while (alarms[place]?.at === alarm.at && alarms[place] !== alarm) place--
-        if (alarms[place] === alarm) alarms.splice(place, 1)
+        let index = firstIndexAfter(alarm.at, alarms) - 1
+        while (alarms[index]?.at === alarm.at && alarms[index] !== alarm) index--
+        if (alarms[index] === alarm) alarms.splice(index, 1)
       }
     },
     advance(ms) {
@@ -55,7 +55,7 @@ export function virtualClock(start = 0): VirtualClock {
     },
     async pass(ms) {
       const until = now + ms
-      do await settled()
+      do await drainMicrotasks()
       while (runNext(until))
       now = until
     },
@@ -66,10 +66,10 @@ export function virtualClock(start = 0): VirtualClock {
   }
 }
 
-/** Immediates run when no microtask is left. */
-const settled = (): Promise<void> => new Promise((resolve) => void setImmediate(resolve))
+/** Resolves when all pending microtasks have run, because Node runs an immediate only then. */
+const drainMicrotasks = (): Promise<void> => new Promise((resolve) => void setImmediate(resolve))
 
-function placeOf(at: number, alarms: readonly Alarm[]): number {
+function firstIndexAfter(at: number, alarms: readonly Alarm[]): number {
   let low = 0
   let high = alarms.length
   while (low < high) {

@@ -4,7 +4,7 @@ import type { Hooks, Log } from './options.ts'
 import type { Settings } from './settings.ts'
 import type { Transport } from './transport.ts'
 
-/** The surroundings of a node, once it is bound. */
+/** The dependencies and settings of a node whose sockets are bound. */
 export interface NodeContext {
   readonly transport: Transport
   readonly clock: Clock

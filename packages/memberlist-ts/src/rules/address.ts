@@ -14,12 +14,12 @@ export function unmapped(addr: Uint8Array): Uint8Array {
   return addr.length === 16 && MAPPED.every((byte, i) => addr[i] === byte) ? addr.subarray(12) : addr
 }
 
-/** One string for one endpoint, for both forms of its address. */
+/** Returns a map key for an endpoint. An IPv4 address and its IPv6-mapped form give the same key. */
 export function endpointKey({ addr, port }: Endpoint): string {
   return `${addressText(addr)} ${port}`
 }
 
-/** Byte for byte: the two forms of one IPv4 address differ, as for peers. */
+/** Compares byte for byte. An IPv4 address thus differs from its IPv6-mapped form, as it does in the Go library. */
 export function sameBytes(a: Uint8Array, b: Uint8Array): boolean {
   return a.length === b.length && a.every((byte, i) => byte === b[i])
 }
@@ -42,7 +42,7 @@ export function isPrivate(addr: Uint8Array): boolean {
   return (a === 172 && b >= 16 && b < 32) || (a === 192 && b === 168) || (a === 100 && b >= 64 && b < 128)
 }
 
-/** Dotted, or as RFC 5952; a mapped address as the IPv4 it stands for. Other lengths as hex, for logs only. */
+/** Formats an address: IPv4 and mapped IPv4 with dots, and IPv6 as in RFC 5952. An invalid length gives hex, for logs. */
 export function addressText(addr: Uint8Array): string {
   const bytes = unmapped(addr)
   if (bytes.length === 4) return `${bytes[0]}.${bytes[1]}.${bytes[2]}.${bytes[3]}`
@@ -76,6 +76,7 @@ function parseIpv4(text: string): Uint8Array | undefined {
 }
 
 function parseIpv6(text: string): Uint8Array | undefined {
+  // A dotted tail, as in ::ffff:192.0.2.1, is first rewritten as two groups.
   const tail = /^(.*:)(\d+\.\d+\.\d+\.\d+)$/.exec(text)
   if (tail !== null) {
     const v4 = parseIpv4(tail[2] ?? '')

@@ -8,7 +8,7 @@ import { broadcast } from './send.ts'
 import { effectivePort, reportRefusal, type Swim, tell, viewOf } from './swim.ts'
 import { areLegalVersions } from './versions.ts'
 
-/** Requirements for an alive message; the last five are ours. */
+/** Returns why an alive message must be ignored, if it must. The Go library checks only the versions. */
 export function whyUnusable({ Node, Addr, Port, Meta, Incarnation, Vsn }: Alive): Refusal | undefined {
   if (!areLegalVersions(Vsn)) return 'VersionsIllegal'
   if (Node === '' || Node.length > MAX_NAME) return 'NameUnusable'
@@ -18,8 +18,10 @@ export function whyUnusable({ Node, Addr, Port, Meta, Incarnation, Vsn }: Alive)
 }
 
 /**
- * PROTOCOL.md#alive. Our own messages about ourselves (`bootstrap`) skip the refutation; `ticket` is finished with the broadcast. An alive
- * message is new if its incarnation is greater than the known one.
+ * Handles an alive message (PROTOCOL.md#alive): it updates the table and passes the message on, unless that is outdated. A wrong
+ * message about this node is refuted.
+ * @param bootstrap this node has made the message about itself, so it is adopted and not refuted
+ * @param ticket is reported by `broadcast-done` when the broadcast ends
  */
 export function onAlive(swim: Swim, message: Alive, now: number, bootstrap = false, ticket?: number): void {
   const isUs = message.Node === swim.name
@@ -32,18 +34,18 @@ export function onAlive(swim: Swim, message: Alive, now: number, bootstrap = fal
   }
 
   const known = swim.table.get(alive.Node)
-  const place = known === undefined ? newPlace(swim, alive) : placeOf(swim, known, alive, now)
-  if (place === 'AddressConflict' && known !== undefined) {
-    if (isUs && swim.hooks.isFormerSelf(claimedNode(alive))) return // its sender learns more in the next exchange of states
+  const admission = known === undefined ? admitNewNode(swim, alive) : checkAddress(swim, known, alive, now)
+  if (admission === 'AddressConflict' && known !== undefined) {
+    if (isUs && swim.hooks.isFormerSelf(claimedNode(alive))) return // our next push/pull corrects the sender
     swim.effects.push({ do: 'tell-conflict', node: viewOf(known), other: claimedNode(alive) })
   }
-  if (place !== 'same' && place !== 'reclaim' && place !== 'new') {
-    reportRefusal(swim, place, alive.Node)
+  if (admission !== 'same' && admission !== 'reclaim' && admission !== 'new') {
+    reportRefusal(swim, admission, alive.Node)
     return
   }
 
   const node = known ?? addUnknown(swim, alive, now)
-  if (isUs ? alive.Incarnation < node.incarnation : place !== 'reclaim' && alive.Incarnation <= node.incarnation) return
+  if (isUs ? alive.Incarnation < node.incarnation : admission !== 'reclaim' && alive.Incarnation <= node.incarnation) return
   swim.suspicions.delete(node.name)
   if (isUs && !bootstrap) {
     if (alive.Incarnation !== node.incarnation || !saysTheSame(alive, node)) refute(swim, node, alive.Incarnation)
@@ -53,13 +55,16 @@ export function onAlive(swim: Swim, message: Alive, now: number, bootstrap = fal
   adopt(swim, node, alive, now)
 }
 
-function newPlace(swim: Swim, { Addr }: Alive): 'new' | Refusal {
+function admitNewNode(swim: Swim, { Addr }: Alive): 'new' | Refusal {
   if (!swim.isAllowed(Addr)) return 'AddressNotAllowed'
   return swim.table.size < swim.config.maxNodes ? 'new' : 'TableFull'
 }
 
-/** A name belongs to its address until its node is gone for long enough. */
-function placeOf(swim: Swim, node: NodeRecord, { Addr, Port }: Alive, now: number): 'same' | 'reclaim' | Refusal {
+/**
+ * Checks the address in a message about a known node. Another address may reclaim the name only if the node has left, or has been
+ * dead for `deadNodeReclaimTime`.
+ */
+function checkAddress(swim: Swim, node: NodeRecord, { Addr, Port }: Alive, now: number): 'same' | 'reclaim' | Refusal {
   if (node.port === Port && sameBytes(node.addr, Addr)) return 'same'
   if (!swim.isAllowed(Addr)) return 'AddressNotAllowed'
   const { deadNodeReclaimTime } = swim.config
@@ -67,13 +72,14 @@ function placeOf(swim: Swim, node: NodeRecord, { Addr, Port }: Alive, now: numbe
   return node.state === 'left' || (node.state === 'dead' && isOld) ? 'reclaim' : 'AddressConflict'
 }
 
+/** Adds a node as dead with incarnation 0, so that `adopt` then revives it and reports a join. */
 function addUnknown(swim: Swim, { Node, Addr, Port, Meta, Vsn }: Alive, now: number): NodeRecord {
   const node: NodeRecord = {
     name: Node,
-    addr: own(Addr),
+    addr: copyBytes(Addr),
     port: Port,
-    meta: Meta === null ? null : own(Meta),
-    vsn: own(Vsn),
+    meta: Meta === null ? null : copyBytes(Meta),
+    vsn: copyBytes(Vsn),
     incarnation: 0,
     state: 'dead',
     since: now,
@@ -82,14 +88,14 @@ function addUnknown(swim: Swim, { Node, Addr, Port, Meta, Vsn }: Alive, now: num
   return node
 }
 
-/** PROTOCOL.md#alive, step 4. */
+/** Copies an accepted message into the node's record, and reports a join or an update (PROTOCOL.md#alive, step 4). */
 function adopt(swim: Swim, node: NodeRecord, alive: Alive, now: number): void {
   const wasGone = isGone(node)
-  const hasNewMeta = !sameBytes(node.meta ?? NOTHING, alive.Meta ?? NOTHING)
-  node.vsn = own(alive.Vsn)
+  const hasNewMeta = !sameBytes(node.meta ?? NO_BYTES, alive.Meta ?? NO_BYTES)
+  node.vsn = copyBytes(alive.Vsn)
   node.incarnation = alive.Incarnation
-  node.meta = alive.Meta === null ? null : own(alive.Meta)
-  swim.table.move(node, { addr: own(alive.Addr), port: alive.Port })
+  node.meta = alive.Meta === null ? null : copyBytes(alive.Meta)
+  swim.table.move(node, { addr: copyBytes(alive.Addr), port: alive.Port })
   if (node.state !== 'alive') {
     node.state = 'alive'
     node.since = now
@@ -98,18 +104,18 @@ function adopt(swim: Swim, node: NodeRecord, alive: Alive, now: number): void {
   else if (hasNewMeta) tell(swim, 'update', node)
 }
 
-const NOTHING = new Uint8Array(0)
+const NO_BYTES = new Uint8Array(0)
 
-/** A copy: a few bytes must not keep their whole packet in memory. */
-function own(bytes: Uint8Array): Uint8Array {
+/** Copies bytes for storing, because a view would keep its whole packet in memory. */
+function copyBytes(bytes: Uint8Array): Uint8Array {
   return new Uint8Array(bytes)
 }
 
 function saysTheSame({ Meta, Vsn }: Alive, node: NodeRecord): boolean {
-  return sameBytes(Meta ?? NOTHING, node.meta ?? NOTHING) && sameBytes(Vsn, node.vsn)
+  return sameBytes(Meta ?? NO_BYTES, node.meta ?? NO_BYTES) && sameBytes(Vsn, node.vsn)
 }
 
-/** The node of the message. */
+/** Returns the node as the message describes it. */
 export function claimedNode({ Node, Addr, Port, Meta, Vsn, Incarnation }: Alive): NodeView {
   return { name: Node, addr: Addr, port: Port, meta: Meta, vsn: Vsn, incarnation: Incarnation, state: 'alive' }
 }

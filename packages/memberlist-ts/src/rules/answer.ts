@@ -3,7 +3,7 @@ import type { Endpoint } from './address.ts'
 import { sendWithGossip } from './send.ts'
 import { reportRefusal, type Swim } from './swim.ts'
 
-/** A ping that names another node has gone astray. */
+/** Acks a UDP ping. A ping for another name is refused, because that node no longer has this address. */
 export function onPing(swim: Swim, ping: Ping, from: Endpoint): void {
   if (ping.Node !== '' && ping.Node !== swim.name) {
     reportRefusal(swim, 'PingForAnother', ping.Node)
@@ -13,18 +13,21 @@ export function onPing(swim: Swim, ping: Ping, from: Endpoint): void {
   sendWithGossip(swim, replyTo(swim, ping, from), ping.SourceNode, ack)
 }
 
-/** By stream: the answer, or undefined if it names another node. */
+/** Returns the ack for a TCP ping, or undefined if the ping names another node. */
 export function answerStreamPing(swim: Swim, { Node, SeqNo }: Ping): Ack | undefined {
   return Node === '' || Node === swim.name ? { type: 'ack', SeqNo, Payload: null } : undefined
 }
 
-/** The source in a message, if it is a member's; else the datagram's sender: so no foreign host gets our answers. */
+/**
+ * Returns where to answer a ping: at the source that it names if a member is there, and otherwise at the datagram's sender. A
+ * message thus cannot direct our answers at a third host.
+ */
 export function replyTo(swim: Swim, { SourceAddr, SourcePort }: Ping | IndirectPing, from: Endpoint): Endpoint {
   const named = { addr: SourceAddr, port: SourcePort }
   return SourceAddr.length > 0 && SourcePort !== 0 && swim.table.isKnown(named) ? named : from
 }
 
-/** Ourselves as the source of a ping. */
+/** Returns the fields by which our ping tells its receiver where to answer. */
 export function sourceOf({ self, name }: Swim): Pick<Ping, 'SourceAddr' | 'SourcePort' | 'SourceNode'> {
   return { SourceAddr: self.addr, SourcePort: self.port, SourceNode: name }
 }

@@ -1,4 +1,7 @@
-/** Our doubt about ourselves, from 0 to most (PROTOCOL.md#health-score). */
+/**
+ * Lifeguard's health score of this node, from 0 (healthy) to `most` (PROTOCOL.md#health-score). It rises on signs that this node
+ * is the slow one, and then lengthens its probes, so that it accuses no healthy member.
+ */
 export interface Awareness {
   score: number
   readonly most: number

@@ -6,15 +6,17 @@ export interface Broadcast {
   readonly bytes: Uint8Array
   readonly id: number // later ones are greater
   readonly ticket: number | undefined // a caller waits until it has been sent often enough
-  sent: number
+  sent: number // the number of transmissions so far
 }
 
+/** The messages for one packet, and the tickets of those that are now sent for the last time. */
 export interface Filling {
   readonly parts: Uint8Array[]
-  readonly finished: number[] // tickets
+  readonly finished: number[]
 }
 
-const FIRST_OF_TIER = 65_536 // longer than any message: sorts before all others sent as often
+/** A tier is the broadcasts with equal `sent`. No message is this long, so a search for this length finds a tier's start. */
+const FIRST_OF_TIER = 65_536
 
 /**
  * The messages to send, in order of service: fewest transmissions, then longest, then newest. At most one message about each node, so the
@@ -29,24 +31,29 @@ export class BroadcastQueue {
     return this.#sorted.length
   }
 
-  /** Replaces the waiting message about that node; the ticket of the replaced one is finished, and returned. */
+  /**
+   * Queues a message in place of any other about the same node. Returns the replaced message's ticket, for the caller to finish.
+   */
   add(about: NodeName, bytes: Uint8Array, ticket?: number): number | undefined {
     const replaced = this.#byNode.get(about)
-    if (replaced !== undefined) this.#take(replaced)
+    if (replaced !== undefined) this.#remove(replaced)
     const broadcast = { about, bytes, id: this.#nextId++, ticket, sent: 0 }
     this.#byNode.set(about, broadcast)
     this.#insert(broadcast)
     return replaced?.ticket
   }
 
-  /** Messages for one packet: at most `maxParts`, each costing `overhead` more than its length. */
+  /**
+   * Takes up to `maxParts` messages that fit into `room` bytes, where each costs its length plus `overhead`. A message leaves the
+   * queue once it has been taken `limit` times.
+   */
   fill(room: number, overhead: number, maxParts: number, limit: number): Filling {
     const taken: Broadcast[] = []
     let free = room
     let at = 0
     while (at < this.#sorted.length && taken.length < maxParts && free > overhead) {
       const tier = this.#sorted[at]?.sent ?? 0
-      const fits = this.#find(tier, free - overhead, Number.POSITIVE_INFINITY)
+      const fits = this.#indexFor(tier, free - overhead, Number.POSITIVE_INFINITY)
       const next = this.#sorted[fits]
       if (next === undefined) break
       if (next.sent !== tier) {
@@ -56,12 +63,15 @@ export class BroadcastQueue {
       this.#sorted.splice(fits, 1)
       taken.push(next)
       free -= next.bytes.length + overhead
-      at = this.#find(tier, FIRST_OF_TIER, Number.POSITIVE_INFINITY)
+      at = this.#indexFor(tier, FIRST_OF_TIER, Number.POSITIVE_INFINITY)
     }
     return { parts: taken.map((broadcast) => broadcast.bytes), finished: this.#putBack(taken, limit) }
   }
 
-  /** After the walk, so that none is taken twice into one packet. */
+  /**
+   * Counts a transmission of each message, and requeues those below the limit. Returns the tickets of the others. It runs after
+   * the packet is full, so that no message is taken twice.
+   */
   #putBack(taken: readonly Broadcast[], limit: number): number[] {
     const finished: number[] = []
     for (const broadcast of taken) {
@@ -77,16 +87,16 @@ export class BroadcastQueue {
   }
 
   #insert(broadcast: Broadcast): void {
-    this.#sorted.splice(this.#find(broadcast.sent, broadcast.bytes.length, broadcast.id), 0, broadcast)
+    this.#sorted.splice(this.#indexFor(broadcast.sent, broadcast.bytes.length, broadcast.id), 0, broadcast)
   }
 
-  #take(broadcast: Broadcast): void {
-    this.#sorted.splice(this.#find(broadcast.sent, broadcast.bytes.length, broadcast.id), 1)
+  #remove(broadcast: Broadcast): void {
+    this.#sorted.splice(this.#indexFor(broadcast.sent, broadcast.bytes.length, broadcast.id), 1)
     this.#byNode.delete(broadcast.about)
   }
 
-  /** The first place whose entry does not come before one with these three properties. */
-  #find(sent: number, length: number, id: number): number {
+  /** Returns the index at which a broadcast with these sort keys is, or would be inserted. */
+  #indexFor(sent: number, length: number, id: number): number {
     let low = 0
     let high = this.#sorted.length
     while (low < high) {

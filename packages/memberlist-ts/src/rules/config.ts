@@ -26,7 +26,7 @@ export interface Config {
   readonly allowedNetworks: readonly string[] | undefined // CIDRs; undefined: all
   readonly queueCheckInterval: number // a metric in other implementations; unused here
   readonly skipInboundLabelCheck: boolean
-  readonly maxNodes: number // ours: names beyond this are refused
+  readonly maxNodes: number // further nodes are refused; the Go library has no such limit
 }
 
 const LAN: Config = {
@@ -62,7 +62,7 @@ export function lanConfig(): Config {
   return { ...LAN }
 }
 
-/** Slower links, fewer false alarms: MetalLB's `--ml-wan-config`. */
+/** The profile for slow links, with longer timeouts. MetalLB selects it with `--ml-wan-config`. */
 export function wanConfig(): Config {
   return {
     ...LAN,
@@ -77,7 +77,7 @@ export function wanConfig(): Config {
   }
 }
 
-/** One machine: fast tests. */
+/** The profile for nodes on one machine, with short timeouts for fast tests. */
 export function localConfig(): Config {
   return {
     ...LAN,

@@ -4,12 +4,15 @@ import { refute, tellAccused } from './refute.ts'
 import { broadcast } from './send.ts'
 import { type Swim, tell } from './swim.ts'
 
-/** PROTOCOL.md#dead. A node reports its own leave; the way in which a node went does not change afterwards. */
+/**
+ * Handles a dead message (PROTOCOL.md#dead). If `From` equals `Node`, the node has left voluntarily. A node that is gone already
+ * keeps its state, whether dead or left. `ticket` is reported when the broadcast ends.
+ */
 export function onDead(swim: Swim, dead: Dead, now: number, ticket?: number): void {
   const { Node, From, Incarnation } = dead
   const node = swim.table.get(Node)
   if (node === undefined) return
-  if (Node === swim.name && From !== Node) tellAccused(swim, node) // but not the leave of our own former process
+  if (Node === swim.name && From !== Node) tellAccused(swim, node) // a leave in our own name is no accusation
   if (Incarnation < node.incarnation) return
   swim.suspicions.delete(Node)
   if (isGone(node)) {

@@ -41,7 +41,7 @@ export type Notice =
   | 'Refuted'
   | 'IncarnationAtLimit' // cannot refute an accusation of 4,294,967,295
 
-/** One effect, in order. */
+/** An action that `step` asks its caller to perform. */
 export type Effect =
   | {
       readonly do: 'send'

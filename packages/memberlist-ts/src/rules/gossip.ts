@@ -4,7 +4,7 @@ import { pick } from './random.ts'
 import { gossipParts, packetRoom, sendToNode } from './send.ts'
 import type { Swim } from './swim.ts'
 
-/** A packet for some random nodes; the recently dead are included, so that they can refute. */
+/** Sends the queued broadcasts to a few random members. Recently dead ones count too, so that they can refute their death. */
 export function gossip(swim: Swim, now: number): void {
   const { config, name } = swim
   const mayHear = (node: NodeRecord) =>

@@ -1,8 +1,10 @@
 /**
- * Our own node changes its address. The reference does not support that: a name belongs to its address until its node has left, or was dead
- * for so long that it is forgotten, and an alive message from another address is a conflict. But a node that has left may come back at any
- * address. So each member that knows us at a former address gets, in one exchange of states, three entries about us in this order: alive
- * there, left there, alive here. It accepts each of them, and no other message comes in between.
+ * Lets this node change its address, which the Go library does not support. There a name belongs to its address until the node
+ * has left or is forgotten, and an alive message from another address is a conflict.
+ *
+ * But a node that has left may return at any address. So a member that knows us at a former address gets three entries about us
+ * in one push/pull: alive at the old address, left at the old address, and alive at the new one. It accepts each in turn, and no
+ * other message comes in between.
  */
 import type { PushPull, PushPullNode } from '../wire/message.ts'
 import { type Endpoint, endpointKey } from './address.ts'
@@ -12,7 +14,7 @@ import { type Swim, viewOf } from './swim.ts'
 const ALIVE = 0
 const LEFT = 3
 
-/** Sent to no member: by packet it would be a conflict. */
+/** Records our new address. Nothing is broadcast, because members would take that alive message for a conflict. */
 export function move(swim: Swim, to: Endpoint): void {
   const us = swim.table.get(swim.name)
   swim.self = to
@@ -21,7 +23,7 @@ export function move(swim: Swim, to: Endpoint): void {
   us.incarnation = nextIncarnation(swim)
 }
 
-/** A member's entry about us at a former address of ours; undefined if it has the new one, or means another node with our name. */
+/** Finds this node at a former address in a peer's table. Another node with our name does not count (`Hooks.isFormerSelf`). */
 export function formerSelf(swim: Swim, { nodes }: PushPull): PushPullNode | undefined {
   return nodes.find((entry) => isFormerSelf(swim, entry))
 }
@@ -34,7 +36,7 @@ export function isFormerSelf(swim: Swim, entry: PushPullNode): boolean {
   return endpointKey(there) !== endpointKey(us) && swim.hooks.isFormerSelf({ ...viewOf(us), ...there, state })
 }
 
-/** They stand before our own entry, which has a higher incarnation (`outlive`). */
+/** Returns the entries "alive" and "left" for our former address. They must precede our present entry. */
 export function farewell(swim: Swim, former: PushPullNode): readonly PushPullNode[] {
   const there = { ...former, Incarnation: former.Incarnation + 1, Meta: swim.meta, Vsn: swim.vsn }
   return [
@@ -43,6 +45,7 @@ export function farewell(swim: Swim, former: PushPullNode): readonly PushPullNod
   ]
 }
 
+/** Raises our incarnation above that of the entries for our former address, so that our present entry wins. */
 export function outlive(swim: Swim, former: PushPullNode): void {
   const us = swim.table.get(swim.name)
   if (us !== undefined && us.incarnation < former.Incarnation + 2) us.incarnation = nextIncarnation(swim, former.Incarnation + 1)

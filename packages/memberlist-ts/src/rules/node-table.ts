@@ -11,7 +11,7 @@ export interface NodeRecord extends Endpoint {
   vsn: Uint8Array
   incarnation: number
   state: NodeState
-  since: number // of the state
+  since: number // when the node entered this state
 }
 
 export type NodeState = 'alive' | 'suspect' | 'dead' | 'left'
@@ -24,7 +24,7 @@ export function isGone(node: { readonly state: NodeState }): boolean {
 export class NodeTable {
   readonly order: NodeRecord[] = []
   readonly #byName = new Map<NodeName, NodeRecord>()
-  readonly #atEndpoint = new Map<string, number>()
+  readonly #nodeCountByEndpoint = new Map<string, number>()
   readonly #random: Random
 
   constructor(random: Random) {
@@ -39,7 +39,7 @@ export class NodeTable {
     return this.#byName.get(name)
   }
 
-  /** At a random place of the rotation, so that a new node is not always probed last. */
+  /** Adds a node at a random position of the probe order, so that a new node is not always probed last. */
   add(node: NodeRecord): void {
     this.#byName.set(node.name, node)
     this.order.push(node)
@@ -56,7 +56,7 @@ export class NodeTable {
 
   /** Whether any node is known at this endpoint, in either form of its address. */
   isKnown(endpoint: Endpoint): boolean {
-    return this.#atEndpoint.has(endpointKey(endpoint))
+    return this.#nodeCountByEndpoint.has(endpointKey(endpoint))
   }
 
   /** Forgets the nodes for which `isOver` holds, and shuffles the rotation. */
@@ -76,8 +76,8 @@ export class NodeTable {
 
   #count(endpoint: Endpoint, by: 1 | -1): void {
     const key = endpointKey(endpoint)
-    const count = (this.#atEndpoint.get(key) ?? 0) + by
-    if (count > 0) this.#atEndpoint.set(key, count)
-    else this.#atEndpoint.delete(key)
+    const count = (this.#nodeCountByEndpoint.get(key) ?? 0) + by
+    if (count > 0) this.#nodeCountByEndpoint.set(key, count)
+    else this.#nodeCountByEndpoint.delete(key)
   }
 }

@@ -1,3 +1,7 @@
+/**
+ * SWIM's failure detector (PROTOCOL.md#probing). A probe begins with a UDP ping. Without an ack in time, other members (helpers)
+ * are asked to ping the target, and a TCP ping is tried. If nothing answers by the probe's end, the target is suspect.
+ */
 import { encodeMessage } from '../wire/codec.ts'
 import type { Ack, Ping, Suspect } from '../wire/message.ts'
 import { sourceOf } from './answer.ts'
@@ -10,7 +14,7 @@ import { nextSeqNo, notice, type Probe, type Swim, viewOf } from './swim.ts'
 import { probeDuration } from './timing.ts'
 import { ANSWERS_TCP_PINGS, maxProtocol, SENDS_NACKS } from './versions.ts'
 
-/** PROTOCOL.md#probing, step 1. A suspect gets its accusation with the ping, so that it can refute at once. */
+/** Sends the direct ping. A suspect gets its accusation in the same packet, so that it can refute at once. */
 export function startProbe(swim: Swim, node: NodeRecord, now: number): void {
   const seqNo = nextSeqNo(swim)
   const target = viewOf(node)
@@ -33,23 +37,24 @@ export function startProbe(swim: Swim, node: NodeRecord, now: number): void {
   sendToNode(swim, target, [encodeMessage(ping), encodeMessage(accusation(swim, target))], seqNo)
 }
 
-/** Continues the open probe: asks others in time, and decides at the end. */
+/** Handles the open probe's two deadlines: it asks helpers at `helpAt`, and gives up at `endAt`. */
 export function advanceProbe(swim: Swim, now: number): void {
   const { probe } = swim
   if (probe === undefined) return
   if (!probe.asked && now >= probe.helpAt) {
-    probe.endAt += now - probe.helpAt // if this node was late itself, answers may be unread: the target gets that time in addition
+    // If this node was paused, an ack may wait unread in its socket. So the probe is extended by the pause.
+    probe.endAt += now - probe.helpAt
     askOthers(swim, probe)
   }
   if (now >= probe.endAt) endProbe(swim, probe, now)
 }
 
-/** The ping could not be sent: others may have a better path. */
+/** Asks the helpers at once if our own ping could not be sent, because they may have a route. */
 export function onSendFailed(swim: Swim, seqNo: number): void {
   if (swim.probe?.seqNo === seqNo && !swim.probe.asked) askOthers(swim, swim.probe)
 }
 
-/** From any sender: an ack with the number of the open probe. */
+/** Ends the open probe with success if the ack has its sequence number. A helper may have relayed the ack. */
 export function onAck(swim: Swim, { SeqNo, Payload }: Ack, now: number): void {
   const { probe } = swim
   if (probe?.seqNo !== SeqNo) return
@@ -67,7 +72,7 @@ export function onStreamPingAnswered(swim: Swim, seqNo: number): void {
   if (swim.probe?.seqNo === seqNo) swim.probe.streamAnswered = true
 }
 
-/** Sends requests to some others by packet, and pings by stream. */
+/** Asks a few random members to ping the target, and pings it by TCP. */
 function askOthers(swim: Swim, probe: Probe): void {
   const { seqNo, target, endAt } = probe
   const { config, name } = swim
@@ -91,7 +96,7 @@ function askOthers(swim: Swim, probe: Probe): void {
   swim.effects.push({ do: 'stream-ping', to: target, node: target.name, seqNo, deadline: endAt })
 }
 
-/** No ack has come. Helpers that sent no nack either raise our health score. */
+/** Ends a probe that got no ack by UDP. A helper's missing nack suggests a problem on our side, and worsens our health score. */
 function endProbe(swim: Swim, probe: Probe, now: number): void {
   const { target, expectedNacks, nacks, streamAnswered } = probe
   swim.probe = undefined

@@ -9,9 +9,12 @@ import { onSuspect } from './suspect.ts'
 import { effectivePort, reportRefusal, type Swim } from './swim.ts'
 import { areCompatible, type Versioned } from './versions.ts'
 
-const ON_WIRE: readonly NodeState[] = ['alive', 'suspect', 'dead', 'left'] // 0 to 3
+const STATE_BY_CODE: readonly NodeState[] = ['alive', 'suspect', 'dead', 'left'] // 0 to 3
 
-/** All known nodes, ourselves and the gone ones included. `former`: the address under which the receiver still knows us. */
+/**
+ * Builds our side of a push/pull: all known nodes, including this one and those that are gone.
+ * @param former the receiver's entry about this node at a former address, if it has one (move.ts)
+ */
 export function localState(swim: Swim, join: boolean, userState: Uint8Array, former?: PushPullNode): PushPull {
   const nodes = swim.table.order.map((node) => ({
     Name: node.name,
@@ -19,13 +22,15 @@ export function localState(swim: Swim, join: boolean, userState: Uint8Array, for
     Port: node.port,
     Meta: node.meta,
     Incarnation: node.incarnation,
-    State: ON_WIRE.indexOf(node.state),
+    State: STATE_BY_CODE.indexOf(node.state),
     Vsn: node.vsn,
   }))
   return { type: 'pushPull', Join: join, nodes: former === undefined ? nodes : [...farewell(swim, former), ...nodes], userState }
 }
 
-/** PROTOCOL.md#pushpull. Conflicting versions refuse the whole merge; a single entry that we would ignore anyway does not. */
+/**
+ * Merges a peer's table (PROTOCOL.md#pushpull). Invalid entries are skipped, but incompatible versions refuse the whole merge.
+ */
 export function onPushPull(swim: Swim, { Join, nodes }: PushPull, now: number): void {
   const usable: PushPullNode[] = []
   for (const node of nodes) {
@@ -34,7 +39,7 @@ export function onPushPull(swim: Swim, { Join, nodes }: PushPull, now: number): 
     if (why === undefined) usable.push(entry)
     else reportRefusal(swim, why, entry.Name)
   }
-  if (!areCompatible([...usable.map(received), ...swim.table.order.map(local)])) {
+  if (!areCompatible([...usable.map(versionsOfEntry), ...swim.table.order.map(versionsOfRecord)])) {
     swim.effects.push({ do: 'refuse-merge', why: 'VersionsDisagree' })
   } else if (
     Join &&
@@ -53,7 +58,7 @@ function whyIgnored(entry: PushPullNode): Refusal | undefined {
   return state === 'alive' ? whyUnusable(aliveFrom(entry)) : undefined
 }
 
-/** A dead entry from another node is only a reason to suspect; a left entry comes from the node itself. */
+/** Applies one entry. "Dead" is only the peer's opinion and starts a suspicion, whereas "left" goes back to the node itself. */
 function merge(swim: Swim, entry: PushPullNode, now: number): void {
   const { Name: Node, Incarnation } = entry
   const state = stateOf(entry)
@@ -70,13 +75,13 @@ function aliveFrom({ Name, Addr, Port, Meta, Incarnation, Vsn }: PushPullNode): 
 }
 
 function stateOf(entry: PushPullNode): NodeState | undefined {
-  return ON_WIRE[entry.State]
+  return STATE_BY_CODE[entry.State]
 }
 
-function received(entry: PushPullNode): Versioned {
+function versionsOfEntry(entry: PushPullNode): Versioned {
   return { vsn: entry.Vsn, alive: stateOf(entry) === 'alive' }
 }
 
-function local({ vsn, state }: { readonly vsn: Uint8Array; readonly state: NodeState }): Versioned {
+function versionsOfRecord({ vsn, state }: { readonly vsn: Uint8Array; readonly state: NodeState }): Versioned {
   return { vsn, alive: state === 'alive' }
 }

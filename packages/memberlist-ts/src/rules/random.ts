@@ -19,8 +19,8 @@ export function swap<T>(list: T[], i: number, j: number): void {
 }
 
 /**
- * Up to k different acceptable entries. A short list is shuffled and searched, so that none is missed; in a long one 3n draws are enough,
- * and cost nothing when most are acceptable.
+ * Picks up to k different random entries that `accept` passes. A short list is shuffled and filtered, so that none is missed. A
+ * long one is sampled, at most three draws per entry, which ends early when most entries pass.
  */
 export function pick<T>(list: readonly T[], k: number, accept: (entry: T) => boolean, random: Random): T[] {
   if (list.length < 3 * k) {

@@ -4,16 +4,16 @@ import type { NodeRecord } from './node-table.ts'
 import { broadcast } from './send.ts'
 import { notice, type Swim, tell } from './swim.ts'
 
-const LAST = 0xffff_ffff
+const MAX_INCARNATION = 0xffff_ffff
 
-/** Our next number, never past the end: after a wrap to 0 no node would accept us again. */
+/** Raises our incarnation, also above `accused`. It stops at the maximum, because after a wrap to 0 no node would believe us. */
 export function nextIncarnation(swim: Swim, accused = 0): number {
-  if (accused === LAST) notice(swim, 'IncarnationAtLimit', swim.name)
-  swim.incarnation = Math.min(LAST, Math.max(swim.incarnation + 1, accused + 1))
+  if (accused === MAX_INCARNATION) notice(swim, 'IncarnationAtLimit', swim.name)
+  swim.incarnation = Math.min(MAX_INCARNATION, Math.max(swim.incarnation + 1, accused + 1))
   return swim.incarnation
 }
 
-/** A wrong message about us: send all nodes a correction with a higher number. */
+/** Refutes a wrong message about this node, by broadcasting an alive message with a higher incarnation. */
 export function refute(swim: Swim, us: NodeRecord, accused: number): void {
   us.incarnation = nextIncarnation(swim, accused)
   changeScore(swim.awareness, 1)
@@ -22,8 +22,8 @@ export function refute(swim: Swim, us: NodeRecord, accused: number): void {
 }
 
 /**
- * A node counted us as dead, and may still do so. That holds for outdated messages too, because a suspicion that was refuted in the
- * meantime hides the death that followed from it. A node that was suspended for seconds learns only from this that it was missed.
+ * Reports that another node has declared this one dead. Callers do so even for an outdated message: a node that resumes after a
+ * pause first refutes the suspicion, which outdates the dead message behind it. It would otherwise never learn of that death.
  */
 export function tellAccused(swim: Swim, us: NodeRecord): void {
   if (!swim.leaving) tell(swim, 'accused', us)

@@ -1,3 +1,4 @@
+/** This node as the helper in another node's probe: it pings the target, and relays the ack or sends a nack. */
 import type { IndirectPing } from '../wire/message.ts'
 import type { Endpoint } from './address.ts'
 import { replyTo, sourceOf } from './answer.ts'
@@ -7,25 +8,25 @@ import { effectivePort, nextSeqNo, type Relay, reportRefusal, type Swim } from '
 const MAX_RELAYS = 1024 // each lives for one ProbeTimeout
 
 /** Probes the target for another node. An address that is no member's is not probed. */
-export function onIndirectPing(swim: Swim, asked: IndirectPing, from: Endpoint, now: number): void {
-  const target = { addr: asked.Target, port: effectivePort(swim, asked.Port) }
+export function onIndirectPing(swim: Swim, request: IndirectPing, from: Endpoint, now: number): void {
+  const target = { addr: request.Target, port: effectivePort(swim, request.Port) }
   const endAt = now + swim.config.probeTimeout
-  const relay = { to: replyTo(swim, asked, from), node: asked.SourceNode, seqNo: asked.SeqNo, nack: asked.Nack, endAt }
+  const relay = { to: replyTo(swim, request, from), node: request.SourceNode, seqNo: request.SeqNo, nack: request.Nack, endAt }
   if (!swim.table.isKnown(target)) {
-    reportRefusal(swim, 'ProbeTargetUnknown', asked.Node)
-    sayNo(swim, relay)
+    reportRefusal(swim, 'ProbeTargetUnknown', request.Node)
+    sendNack(swim, relay)
     return
   }
   if (swim.relays.size >= MAX_RELAYS) {
-    reportRefusal(swim, 'RelaysFull', asked.Node)
+    reportRefusal(swim, 'RelaysFull', request.Node)
     return
   }
   const seqNo = nextSeqNo(swim)
   swim.relays.set(seqNo, relay)
-  sendWithGossip(swim, target, asked.Node, { type: 'ping', SeqNo: seqNo, Node: asked.Node, ...sourceOf(swim) })
+  sendWithGossip(swim, target, request.Node, { type: 'ping', SeqNo: seqNo, Node: request.Node, ...sourceOf(swim) })
 }
 
-/** True if the ack was for another node and is forwarded. */
+/** Forwards an ack to the node that requested the ping. Returns false if the ack belongs to no relay. */
 export function relayAck(swim: Swim, seqNo: number): boolean {
   const relay = swim.relays.get(seqNo)
   if (relay === undefined) return false
@@ -34,12 +35,12 @@ export function relayAck(swim: Swim, seqNo: number): boolean {
   return true
 }
 
-/** All live equally long, so the oldest ends first. */
+/** Ends the relays that have timed out. All have the same timeout, so the map's order is also the order of expiry. */
 export function endRelays(swim: Swim, now: number): void {
   for (const [seqNo, relay] of swim.relays) {
     if (relay.endAt > now) return
     swim.relays.delete(seqNo)
-    sayNo(swim, relay)
+    sendNack(swim, relay)
   }
 }
 
@@ -48,6 +49,6 @@ export function nextRelayEnd(swim: Swim): number {
   return Number.POSITIVE_INFINITY
 }
 
-function sayNo(swim: Swim, { nack, to, node, seqNo }: Relay): void {
+function sendNack(swim: Swim, { nack, to, node, seqNo }: Relay): void {
   if (nack) sendWithGossip(swim, to, node, { type: 'nack', SeqNo: seqNo })
 }

@@ -2,8 +2,8 @@ import { isGone, type NodeRecord } from './node-table.ts'
 import type { Swim } from './swim.ts'
 
 /**
- * The next node to probe: one after the other in random order; at the end of each round nodes that are gone for long are forgotten and the
- * order is new. Undefined if there is none.
+ * Returns the next member to probe, if there is one. A round visits each member once. After it, the nodes that are long gone are
+ * forgotten, and the order is shuffled.
  */
 export function nextToProbe(swim: Swim, now: number): NodeRecord | undefined {
   for (let checked = 0; checked < swim.table.size; checked++) {
@@ -18,7 +18,7 @@ export function nextToProbe(swim: Swim, now: number): NodeRecord | undefined {
   return undefined
 }
 
-/** We ourselves stay, even after our leave. */
+/** Forgets the nodes that have been gone for `gossipToTheDeadTime`. This node's own record stays, even after its leave. */
 function reap(swim: Swim, now: number): void {
   const longAgo = now - swim.config.gossipToTheDeadTime
   swim.table.reap((node) => isGone(node) && node.since < longAgo && node.name !== swim.name)

@@ -9,7 +9,7 @@ import { pushPullScale } from './timing.ts'
 
 const NOT_DUE = Number.POSITIVE_INFINITY
 
-/** The first turn of every regular activity, each with a random delay so that nodes of a cluster started together do not act together. */
+/** Schedules the first probe, gossip and push/pull. Each has jitter, so that nodes that start together do not act together. */
 export function startSchedules(swim: Swim, now: number): void {
   const { config, random } = swim
   const first = (interval: number, wait: number) => (interval > 0 ? now + random() * interval + wait : NOT_DUE)
@@ -18,42 +18,42 @@ export function startSchedules(swim: Swim, now: number): void {
   swim.pushPullAt = first(config.pushPullInterval, config.pushPullInterval * pushPullScale(swim.table.size))
 }
 
-/** Everything that is due. Ends come before beginnings, so a finished probe makes way for the next. */
+/** Runs everything that is due. Timeouts go first, so that a finished probe makes way for the next. */
 export function runDue(swim: Swim, now: number): void {
   endRelays(swim, now)
   advanceProbe(swim, now)
   endSuspicions(swim, now)
   if (now >= swim.probeAt) {
-    swim.probeAt = following(swim.probeAt, swim.config.probeInterval, now)
+    swim.probeAt = nextTurnAfter(swim.probeAt, swim.config.probeInterval, now)
     const node = swim.probe === undefined ? nextToProbe(swim, now) : undefined
     if (node !== undefined) startProbe(swim, node, now)
   }
   if (now >= swim.pushPullAt) {
     swim.pushPullAt = now + swim.config.pushPullInterval * pushPullScale(swim.table.size)
-    exchange(swim)
+    startPushPull(swim)
   }
   if (now >= swim.gossipAt) {
-    swim.gossipAt = following(swim.gossipAt, swim.config.gossipInterval, now)
+    swim.gossipAt = nextTurnAfter(swim.gossipAt, swim.config.gossipInterval, now)
     gossip(swim, now)
   }
 }
 
 /** The time of the next work for `runDue`. */
 export function nextDue(swim: Swim): number {
-  return Math.min(swim.gossipAt, nextBesideGossip(swim))
+  return Math.min(swim.gossipAt, nextDueExceptGossip(swim))
 }
 
 /**
- * The latest time for `runDue`. A turn of gossip with nothing to spread may wait for a wake-up that comes anyway. During a suspicion it may
- * not, because a late turn then counts as a pause of this node.
+ * Returns how late `runDue` may be called. Gossip with nothing to send may wait, to share a wake-up with another timer. It may
+ * not during a suspicion, because `step` would take the delay for a pause and prolong the suspicion.
  */
 export function latestDue(swim: Swim): number {
   const { queue, suspicions, hooks, config, gossipAt } = swim
   const isIdle = queue.size === 0 && suspicions.size === 0 && hooks.mayBroadcast?.() === false
-  return Math.min(gossipAt + (isIdle ? config.gossipInterval / 2 : 0), nextBesideGossip(swim))
+  return Math.min(gossipAt + (isIdle ? config.gossipInterval / 2 : 0), nextDueExceptGossip(swim))
 }
 
-function nextBesideGossip(swim: Swim): number {
+function nextDueExceptGossip(swim: Swim): number {
   const { probe, probeAt, pushPullAt } = swim
   let next = Math.min(probeAt, pushPullAt, nextRelayEnd(swim))
   if (probe !== undefined) next = Math.min(next, probe.asked ? probe.endAt : probe.helpAt)
@@ -62,12 +62,11 @@ function nextBesideGossip(swim: Swim): number {
 }
 
 /** The next turn of a regular activity; missed turns are not repeated. */
-function following(turn: number, interval: number, now: number): number {
+function nextTurnAfter(turn: number, interval: number, now: number): number {
   return turn + interval > now ? turn + interval : now + interval
 }
 
-/** Whole states with one random alive node. */
-function exchange(swim: Swim): void {
+function startPushPull(swim: Swim): void {
   const [node] = pick(swim.table.order, 1, ({ state, name }) => state === 'alive' && name !== swim.name, swim.random)
   if (node !== undefined) swim.effects.push({ do: 'push-pull', to: { addr: node.addr, port: node.port }, node: node.name })
 }

@@ -7,26 +7,26 @@ import { reportRefusal, type Swim } from './swim.ts'
 import { retransmitLimit } from './timing.ts'
 import { KNOWS_CRC, maxProtocol } from './versions.ts'
 
-/** One message by address, with as many waiting ones as fit behind it. */
+/** Sends a message, and piggybacks as many queued broadcasts as fit. `probe` is the sequence number, for our own probe's ping. */
 export function sendWithGossip(swim: Swim, to: Endpoint, node: NodeName, message: PacketMessage, probe?: number): void {
   const first = encodeMessage(message)
   const parts = [first, ...gossipParts(swim, packetRoom(swim) - first.length, MAX_PARTS_SENT - 1)]
   swim.effects.push({ do: 'send', to, node, parts, crc: false, probe })
 }
 
-/** To a known node, hence with a checksum if it supports them. */
+/** Sends encoded messages to a member, with a checksum if its protocol version supports one. */
 export function sendToNode(swim: Swim, node: NodeView, parts: readonly Uint8Array[], probe?: number): void {
   const { addr, port, name, vsn } = node
   const crc = maxProtocol(vsn) >= KNOWS_CRC
   swim.effects.push({ do: 'send', to: { addr, port }, node: name, parts, crc, probe })
 }
 
-/** Room for the parts of a packet, their table entries included. */
+/** Returns the bytes that a packet has for messages, including the length field of each. */
 export function packetRoom({ config, packetOverhead }: Swim): number {
   return config.udpBufferSize - COMPOUND_HEADER - packetOverhead
 }
 
-/** Takes waiting messages, ours first, then the application's; each counts as sent once. */
+/** Takes broadcasts for one packet: those about membership first, and then the application's. Each counts as sent once. */
 export function gossipParts(swim: Swim, room: number, maxParts: number): Uint8Array[] {
   const limit = retransmitLimit(swim.config.retransmitMult, swim.table.size)
   const { parts, finished } = swim.queue.fill(room, PART_OVERHEAD, maxParts, limit)
@@ -50,7 +50,7 @@ function userParts(swim: Swim, room: number, maxParts: number): Uint8Array[] {
   return parts
 }
 
-/** A message for all nodes. One that fits into no packet would wait forever, so it is refused. */
+/** Queues a message for all members. One that fits into no packet would stay queued forever, so it is refused. */
 export function broadcast(swim: Swim, message: Alive | Suspect | Dead, ticket?: number): void {
   const bytes = encodeMessage(message)
   if (bytes.length + PART_OVERHEAD > packetRoom(swim)) {

@@ -31,17 +31,18 @@ export type SwimEvent = { readonly now: number } & (
 /** Takes one event and returns its effects, in order. */
 export function step(swim: Swim, event: SwimEvent): readonly Effect[] {
   swim.effects = []
+  // An overdue event means that this process was paused. The pause must not count against the suspects.
   if (swim.suspicions.size > 0) {
     const lateMs = event.now - Math.max(nextDue(swim), swim.steppedAt)
     if (lateMs > 0) for (const suspicion of swim.suspicions.values()) prolong(suspicion, lateMs)
   }
   swim.steppedAt = event.now
-  take(swim, event)
+  handleEvent(swim, event)
   endSuspicions(swim, event.now) // a confirmation may have been the last needed one
   return swim.effects
 }
 
-function take(swim: Swim, event: SwimEvent): void {
+function handleEvent(swim: Swim, event: SwimEvent): void {
   const { now } = event
   switch (event.type) {
     case 'start':
@@ -84,7 +85,7 @@ function onPacket(swim: Swim, from: Endpoint, messages: readonly PacketMessage[]
     else if (!relayAck(swim, message.SeqNo)) onAck(swim, message, now)
   }
   for (const message of alive) {
-    // By packet, both its sender and its subject must be allowed
+    // Both the packet's sender and the announced address must be in `allowedNetworks`.
     if (swim.isAllowed(from.addr) && swim.isAllowed(message.Addr)) onAlive(swim, message, now)
     else reportRefusal(swim, 'AddressNotAllowed', message.Node)
   }

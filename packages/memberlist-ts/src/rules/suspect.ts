@@ -5,7 +5,10 @@ import { broadcast } from './send.ts'
 import { confirm, startSuspicion } from './suspicion.ts'
 import { notice, type Swim } from './swim.ts'
 
-/** PROTOCOL.md#suspect. A second accuser shortens the time, the accused itself refutes. */
+/**
+ * Handles a suspect message (PROTOCOL.md#suspect). The first accuser starts a timer, and further ones shorten it. If the message
+ * accuses this node, it is refuted.
+ */
 export function onSuspect(swim: Swim, suspect: Suspect, now: number): void {
   const { Node, From, Incarnation } = suspect
   const node = swim.table.get(Node)
@@ -29,7 +32,7 @@ export function onSuspect(swim: Swim, suspect: Suspect, now: number): void {
   notice(swim, 'Suspected', Node)
 }
 
-/** Suspects whose time is over die. A suspicion ends with its state, so a due one is still the same. */
+/** Declares dead each suspect whose deadline has passed. A refutation has deleted its suspicion, so none here is outdated. */
 export function endSuspicions(swim: Swim, now: number): void {
   for (const { node, deadline } of swim.suspicions.values()) {
     if (deadline > now) continue

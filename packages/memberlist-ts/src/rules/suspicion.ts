@@ -2,18 +2,18 @@ import type { NodeName } from '../wire/message.ts'
 import type { Config } from './config.ts'
 import { suspicionTimeout, timeoutAfter, wantedConfirmations } from './timing.ts'
 
-/** One accused node and the time it has left. */
+/** The timer of one suspect. Its timeout shrinks from `max` to `min` milliseconds as up to `k` further accusers confirm. */
 export interface Suspicion {
   readonly node: NodeName
   since: number
   readonly k: number
   readonly min: number
   readonly max: number
-  readonly accusers: Set<NodeName> // with the first accuser, which is no confirmation
+  readonly accusers: Set<NodeName> // includes the first accuser, which is no confirmation
   deadline: number
 }
 
-/** Accused by `from` now; `n` is the size of the table. */
+/** Starts the timer for `node`, which `from` has accused. `n` is the size of the member table. */
 export function startSuspicion(config: Config, n: number, node: NodeName, from: NodeName, now: number): Suspicion {
   const k = wantedConfirmations(config.suspicionMult, n)
   const min = suspicionTimeout(config.suspicionMult, n, config.probeInterval)
@@ -21,13 +21,15 @@ export function startSuspicion(config: Config, n: number, node: NodeName, from: 
   return { node, since: now, k, min, max, accusers: new Set([from]), deadline: now + timeoutAfter(0, k, min, max) }
 }
 
-/** A node that comes late has not read the refutations yet: the suspect gets that time in addition. */
+/** Extends the timer by a pause of this node, because the suspect's refutation may still wait unread in our socket. */
 export function prolong(suspicion: Suspicion, lateMs: number): void {
   suspicion.since += lateMs
   suspicion.deadline += lateMs
 }
 
-/** True if this accuser is new and still needed; then the deadline is earlier, perhaps past. */
+/**
+ * Counts a further accuser, which moves the deadline closer, perhaps into the past. Returns false if it is known or not needed.
+ */
 export function confirm(suspicion: Suspicion, from: NodeName): boolean {
   const { accusers, k, min, max, since } = suspicion
   if (accusers.size - 1 >= k || accusers.has(from)) return false

@@ -12,7 +12,7 @@ import type { Suspicion } from './suspicion.ts'
 export interface RuleHooks {
   readonly ackPayload: () => Uint8Array | null
   readonly broadcasts: (overhead: number, room: number) => readonly Uint8Array[]
-  /** False: `broadcasts` never has any, so a turn of gossip may be late while the queue is empty. */
+  /** Returns false if `broadcasts` never yields a message. An idle gossip timer may then fire late, which saves wake-ups. */
   readonly mayBroadcast?: () => boolean
   readonly vetoAlive: (node: NodeView) => boolean
   readonly vetoMerge: (nodes: readonly NodeView[]) => boolean
@@ -26,31 +26,31 @@ export interface SwimOptions {
   readonly bindPort: number // replaces port 0 of others
   readonly meta: Uint8Array | null
   readonly vsn: Uint8Array
-  readonly packetOverhead: number // of label and seal
+  readonly packetOverhead: number // the bytes that label and encryption add
   readonly isAllowed: (addr: Uint8Array) => boolean
   readonly random: Random
   readonly hooks: RuleHooks
 }
 
-/** Our one open probe. */
+/** A probe in progress. A node runs one at a time. */
 export interface Probe {
   readonly seqNo: number
   readonly target: NodeView // its record when the ping was sent
   readonly sentAt: number
-  readonly helpAt: number // no ack by then: ask others
+  readonly helpAt: number // without an ack by then, other members are asked to ping
   endAt: number
-  asked: boolean
+  asked: boolean // whether they have been asked
   expectedNacks: number
   nacks: number
   streamAnswered: boolean
 }
 
-/** A probe for another node. */
+/** A ping that this node has sent for another node. `to` and `node` name that requester. */
 export interface Relay {
   readonly to: Endpoint
   readonly node: NodeName
-  readonly seqNo: number // their number
-  readonly nack: boolean
+  readonly seqNo: number // the requester's sequence number
+  readonly nack: boolean // whether the requester wants a nack on timeout
   readonly endAt: number
 }
 
@@ -60,13 +60,13 @@ export interface Swim extends SwimOptions {
   readonly queue: BroadcastQueue
   readonly awareness: Awareness
   readonly suspicions: Map<NodeName, Suspicion>
-  readonly relays: Map<number, Relay> // by our own number, oldest first
+  readonly relays: Map<number, Relay> // by our ping's sequence number, oldest first
   self: Endpoint
   meta: Uint8Array | null
-  incarnation: number // our last one
+  incarnation: number // this node's latest incarnation
   lastSeqNo: number
   probe: Probe | undefined
-  probeIndex: number
+  probeIndex: number // the next position in `table.order`
   probeAt: number
   gossipAt: number
   pushPullAt: number
@@ -96,13 +96,13 @@ export function createSwim(options: SwimOptions): Swim {
   }
 }
 
-/** One counter for our own probes and those for others; the first is 1. */
+/** Returns the next sequence number, beginning at 1. Own and relayed pings share the counter, so an ack matches only one. */
 export function nextSeqNo(swim: Swim): number {
   swim.lastSeqNo = (swim.lastSeqNo + 1) >>> 0
   return swim.lastSeqNo
 }
 
-/** Port 0 means the receiver's own; protocol version 1 knows no other. */
+/** Returns a peer's port. Port 0 means "the same as ours", and in protocol version 1 all members share one port. */
 export function effectivePort(swim: Swim, port: number): number {
   return port === 0 || swim.config.protocolVersion === 1 ? swim.bindPort : port
 }
@@ -115,7 +115,7 @@ export function notice(swim: Swim, what: Notice, node: NodeName): void {
   swim.effects.push({ do: 'notice', what, node })
 }
 
-/** A copy that does not change. */
+/** Returns a snapshot of a mutable record. */
 export function viewOf({ name, addr, port, meta, vsn, incarnation, state }: NodeRecord): NodeView {
   return { name, addr, port, meta, vsn, incarnation, state }
 }

@@ -4,19 +4,19 @@
  */
 import type { Config } from './config.ts'
 
-/** `min`: the time of a suspect if enough others accuse it too, in ms. */
+/** Returns the shortest timeout of a suspicion in ms (`min`), which applies once enough members have confirmed it. */
 export function suspicionTimeout(mult: number, n: number, probeInterval: number): number {
   const scale = Math.max(1, Math.log10(Math.max(1, n)))
   return (mult * Math.floor(1000 * scale) * probeInterval) / 1000
 }
 
-/** `k`: the number of accusers besides the first that gives the shortest time; 0 if so many cannot exist. */
+/** Returns how many confirmations (`k`) reduce a suspicion's timeout to `min`, or 0 if the cluster has too few members. */
 export function wantedConfirmations(mult: number, n: number): number {
   const k = mult - 2
   return n - 2 < k ? 0 : k
 }
 
-/** The whole time of a suspect after c confirmations, in ms. */
+/** Returns a suspicion's total timeout in ms. It falls logarithmically from `max` to `min` with the confirmations. */
 export function timeoutAfter(confirmations: number, k: number, min: number, max: number): number {
   if (k < 1) return min
   const share = Math.log(confirmations + 1) / Math.log(k + 1)
@@ -29,7 +29,7 @@ export function retransmitLimit(mult: number, n: number): number {
   return mult * Math.ceil(Math.log10(n + 1))
 }
 
-/** Large clusters exchange whole states less often. */
+/** Returns the factor for the push/pull interval. It grows by one with each doubling above 32 nodes. */
 export function pushPullScale(n: number): number {
   return n <= 32 ? 1 : Math.ceil(Math.log2(n) - 5) + 1
 }

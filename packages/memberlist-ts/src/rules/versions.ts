@@ -4,13 +4,13 @@ export interface Versioned {
   readonly alive: boolean
 }
 
-/** Stricter than other implementations: any other length than 6 crashes some peers and makes every merge fail. */
+/** Checks version bytes. Unlike the Go library it demands exactly six, because others crash some peers and fail every merge. */
 export function areLegalVersions(vsn: Uint8Array): boolean {
   const [pmin = 0, pmax = 0] = vsn
   return vsn.length === 6 && pmin >= 1 && pmax >= 1 && pmin <= pmax
 }
 
-/** Versions of the protocol understood and spoken by us, before the delegate's three. */
+/** Builds our version bytes. We understand protocols 1 to 5, and `delegate` has the application's versions. */
 export function ownVersions(protocol: number, delegate: { min: number; max: number; current: number }): Uint8Array {
   return Uint8Array.of(1, 5, protocol, delegate.min, delegate.max, delegate.current)
 }
@@ -19,15 +19,17 @@ export function maxProtocol(vsn: Uint8Array): number {
   return vsn[1] ?? 0
 }
 
-export const ANSWERS_TCP_PINGS = 3 // the least pmax of a peer for each feature
+// A peer has each of these features if its highest protocol version is at least this number.
+export const ANSWERS_TCP_PINGS = 3
 export const SENDS_NACKS = 4
 export const KNOWS_CRC = 5
 
-/** The versions that all living nodes understand must include those that every single node speaks, in any state. */
+/** Whether the current version of every node, even a dead one, lies in the range that all alive nodes understand. */
 export function areCompatible(nodes: readonly Versioned[]): boolean {
   return speaksCommon(nodes, 0) && speaksCommon(nodes, 3)
 }
 
+/** `at` is the offset of a triple of min, max and current: 0 for the protocol, and 3 for the application. */
 function speaksCommon(nodes: readonly Versioned[], at: 0 | 3): boolean {
   let min = 0
   let max = 255

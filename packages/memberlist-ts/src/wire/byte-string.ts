@@ -1,14 +1,15 @@
-const AT_ONCE = 4096 // arguments of one call
+const CHUNK_BYTES = 4096 // each byte becomes an argument of one call, and their number is limited
 
 /** Bytes as a string of one character (0..255) per byte: a key for a Map, comparable with ===. */
 export function byteString(b: Uint8Array): string {
   let s = ''
-  // One character at a time, a hostile name of megabytes would become a rope of millions of pieces.
-  for (let at = 0; at < b.length; at += AT_ONCE) s += Reflect.apply(String.fromCharCode, null, b.subarray(at, at + AT_ONCE))
+  // Converts in chunks. Appending single characters would turn a hostile name of megabytes into millions of string pieces.
+  for (let at = 0; at < b.length; at += CHUNK_BYTES)
+    s += Reflect.apply(String.fromCharCode, null, b.subarray(at, at + CHUNK_BYTES))
   return s
 }
 
-/** The bytes again; only the low eight bits of a character above 255. */
+/** Reverses `byteString`. A character above 255 keeps only its low eight bits. */
 export function bytesOf(s: string): Uint8Array {
   const b = new Uint8Array(s.length)
   for (let i = 0; i < s.length; i++) b[i] = s.charCodeAt(i)

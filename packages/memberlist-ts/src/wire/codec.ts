@@ -13,7 +13,7 @@ import { decodePacketUser, decodeStreamUser, encodePacketUser, encodeStreamUser 
 
 export type Transport = 'packet' | 'stream'
 
-/** Type byte and body. Only a user message differs between the two: a stream announces its length. */
+/** Encodes the type byte and the body. `transport` matters only for a user message, which has a length field on a stream. */
 export function encodeMessage(m: PacketMessage | StreamMessage, transport: Transport = 'packet'): Uint8Array {
   switch (m.type) {
     case 'ping':
@@ -38,7 +38,7 @@ export function encodeMessage(m: PacketMessage | StreamMessage, transport: Trans
   }
 }
 
-/** One whole message without wrappers. Bytes after it are ignored. */
+/** Decodes one message that is neither compound, compressed nor encrypted. Bytes after it are ignored. */
 export function decodeMessage(b: Uint8Array, transport: 'packet'): PacketMessage | Drop<PacketDrop>
 export function decodeMessage(b: Uint8Array, transport: 'stream'): StreamMessage | Drop<StreamDrop>
 export function decodeMessage(
@@ -51,19 +51,19 @@ export function decodeMessage(
 function decodePacketMessage(b: Uint8Array): PacketMessage | Drop<PacketDrop> {
   switch (b[0]) {
     case type.PING:
-      return body(b, readPing)
+      return decodeBody(b, readPing)
     case type.INDIRECT_PING:
-      return body(b, readIndirectPing)
+      return decodeBody(b, readIndirectPing)
     case type.ACK:
-      return body(b, readAck)
+      return decodeBody(b, readAck)
     case type.NACK:
-      return body(b, readNack)
+      return decodeBody(b, readNack)
     case type.SUSPECT:
-      return body(b, readSuspect)
+      return decodeBody(b, readSuspect)
     case type.DEAD:
-      return body(b, readDead)
+      return decodeBody(b, readDead)
     case type.ALIVE:
-      return body(b, readAlive)
+      return decodeBody(b, readAlive)
     case type.USER:
       return decodePacketUser(b)
     case undefined:
@@ -76,15 +76,15 @@ function decodePacketMessage(b: Uint8Array): PacketMessage | Drop<PacketDrop> {
 function decodeStreamMessage(b: Uint8Array): StreamMessage | Drop<StreamDrop> {
   switch (b[0]) {
     case type.PING:
-      return body(b, readPing)
+      return decodeBody(b, readPing)
     case type.ACK:
-      return body(b, readAck)
+      return decodeBody(b, readAck)
     case type.USER:
       return decodeStreamUser(b)
     case type.PUSH_PULL:
       return decodePushPull(b)
     case type.ERR:
-      return body(b, readErr)
+      return decodeBody(b, readErr)
     default:
       return unexpected(b)
   }
@@ -98,7 +98,7 @@ function unexpected(b: Uint8Array): Drop<'gossip-type-misplaced' | 'gossip-type-
 const readSuspect = (r: MsgpackReader) => readAccusation(r, 'suspect')
 const readDead = (r: MsgpackReader) => readAccusation(r, 'dead')
 
-function body<M>(b: Uint8Array, read: (r: MsgpackReader) => M): M | Drop<MsgpackDrop> {
+function decodeBody<M>(b: Uint8Array, read: (r: MsgpackReader) => M): M | Drop<MsgpackDrop> {
   const r = new MsgpackReader(b, 1)
   const message = read(r)
   return r.fault === undefined ? message : { drop: r.fault }

@@ -14,7 +14,7 @@ export interface Compound {
   readonly truncated: boolean
 }
 
-/** The complete parts, as views; empty ones are left out. */
+/** Splits a compound message into its parts, without copying. Empty and truncated parts are left out. */
 export function splitCompound(b: Uint8Array): Compound | Drop<PacketDrop> {
   const count = b[1] ?? 0
   let at = COMPOUND_HEADER + PART_OVERHEAD * count

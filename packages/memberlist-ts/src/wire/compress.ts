@@ -14,7 +14,7 @@ const NAMES = ['Algo', 'Buf'] as const
 const LZW = 0
 const U8_MAX = 0xff
 
-/** The bytes inside, at most `cap` of them. */
+/** Decompresses the inner message, and drops it if it exceeds `cap` bytes. */
 export function decodeCompress(b: Uint8Array, cap: number): Uint8Array | Drop<CompressDrop> {
   let algorithm = 0
   let packed = new Uint8Array(0) as Uint8Array

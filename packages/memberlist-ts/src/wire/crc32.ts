@@ -5,7 +5,7 @@ const TABLE = Uint32Array.from({ length: 256 }, (_, n) => {
   return c
 })
 
-/** Over b from `start` to its end; unsigned. */
+/** Returns the unsigned checksum of the bytes from `start` on. */
 export function crc32(b: Uint8Array, start = 0): number {
   let c = 0xffffffff
   for (let i = start; i < b.length; i++) c = (TABLE[(c ^ (b[i] ?? 0)) & 0xff] ?? 0) ^ (c >>> 8)

@@ -1,5 +1,5 @@
 /**
- * All bytes of hashicorp/memberlist, as ML (the project's specification of it) describes them: packets and streams, their messages, label,
+ * The wire format of hashicorp/memberlist, as PROTOCOL.md describes it: packets and streams, with their messages, label,
  * encryption, checksum and compression. Ciphers and nonces come in as arguments. rules/ interprets the messages, and checks their
  * addresses, versions and names.
  */

@@ -10,7 +10,10 @@ import type { Sealing } from './sealing.ts'
 
 const HEADER = 2
 
-/** The beginning of the rest; `more`: so many bytes are needed first. The start of a connection is read the same way. */
+/**
+ * Checks the label at the start of a packet or a connection, and returns the offset behind it. If the header is incomplete,
+ * `more` is the length that `b` needs.
+ */
 export function passLabel(
   b: Uint8Array,
   { label, skipInboundLabelCheck }: Sealing,

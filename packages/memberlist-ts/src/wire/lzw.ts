@@ -18,33 +18,33 @@ const { imul } = Math
 
 /** Stops as soon as the output exceeds `cap` bytes. Bytes after the end code are ignored. */
 export function lzwDecode(b: Uint8Array, cap: number): Uint8Array | Drop<CompressDrop> {
-  // Each string of the table stands in the earlier output, so the table has only places and lengths.
-  const names = Math.min(TABLE_SIZE, END + 1 + b.length) // a code takes more than a byte
-  const starts = new Int32Array(names)
-  const lengths = new Int32Array(names)
+  // Each string of the table occurs in the earlier output, so the table stores only offsets and lengths.
+  const tableLength = Math.min(TABLE_SIZE, END + 1 + b.length) // a code takes more than a byte
+  const starts = new Int32Array(tableLength)
+  const lengths = new Int32Array(tableLength)
   let out = new Uint8Array(Math.min(cap, Math.max(256, 4 * b.length)))
   let size = 0
-  let hi = END
+  let highestCode = END
   let width = FIRST_WIDTH
   let prevStart = 0
   let prevLength = 0 // 0: there is no previous string
   let bits = 0
-  let held = 0
+  let bitCount = 0
   let at = 0
   for (;;) {
-    while (held < width) {
+    while (bitCount < width) {
       const next = b[at++]
       if (next === undefined) return { drop: 'gossip-compress-unterminated' }
-      bits |= next << held
-      held += 8
+      bits |= next << bitCount
+      bitCount += 8
     }
     const code = bits & ((1 << width) - 1)
     bits >>>= width
-    held -= width
+    bitCount -= width
 
     if (code === END) return out.subarray(0, size)
     if (code === CLEAR) {
-      hi = END
+      highestCode = END
       width = FIRST_WIDTH
       prevLength = 0
       continue
@@ -52,9 +52,9 @@ export function lzwDecode(b: Uint8Array, cap: number): Uint8Array | Drop<Compres
     let from = 0
     let length = 1
     if (code > CLEAR) {
-      if (code > hi) return { drop: 'gossip-compress-corrupt' }
-      // The new code is the previous string and its first byte, which the copy below has just written.
-      const undefinedYet = code === hi && prevLength > 0
+      if (code > highestCode) return { drop: 'gossip-compress-corrupt' }
+      // A code may be used in the step that defines it. It then stands for the previous string plus that string's first byte.
+      const undefinedYet = code === highestCode && prevLength > 0
       from = undefinedYet ? prevStart : (starts[code] ?? 0)
       length = undefinedYet ? prevLength + 1 : (lengths[code] ?? 0)
     }
@@ -63,13 +63,13 @@ export function lzwDecode(b: Uint8Array, cap: number): Uint8Array | Drop<Compres
     if (code < CLEAR) out[size] = code
     else for (let i = 0; i < length; i++) out[size + i] = out[from + i] ?? 0
     if (prevLength > 0) {
-      starts[hi] = prevStart
-      lengths[hi] = prevLength + 1 // its last byte is the first one just written
+      starts[highestCode] = prevStart
+      lengths[highestCode] = prevLength + 1 // its last byte is the first one just written
     }
     prevStart = size
     prevLength = length
     size += length
-    if (++hi >= 1 << width) {
+    if (++highestCode >= 1 << width) {
       if (width < LAST_WIDTH) width++
       else prevLength = 0 // the table is full: nothing is defined until the next clear
     }
@@ -82,26 +82,26 @@ function grown(b: Uint8Array<ArrayBuffer>, used: number, length: number): Uint8A
   return larger
 }
 
-/** The same bytes as from the reference. */
+/** Compresses to exactly the bytes that Go's compress/lzw produces. */
 export function lzwEncode(b: Uint8Array): Uint8Array {
   const codes = b.length + Math.ceil(b.length / (RESET_AT - END)) + 3 // one for each byte at worst, clears, end
   const out = new Uint8Array(Math.ceil((codes * LAST_WIDTH) / 8) + 1)
   let size = 0
   let bits = 0
-  let held = 0
+  let bitCount = 0
   const write = (code: number, width: number) => {
-    bits |= code << held
-    held += width
-    for (; held >= 8; held -= 8) {
+    bits |= code << bitCount
+    bitCount += width
+    for (; bitCount >= 8; bitCount -= 8) {
       out[size++] = bits
       bits >>>= 8
     }
   }
 
-  // Open addressing: (string << 8 | next byte) << 12 | its code; 0 is free, because no code is 0.
+  // The table is a hash map with linear probing. An entry is (prefix code << 8 | next byte) << 12 | code, and 0 is a free slot.
   const slots = new Uint32Array(slotsFor(b.length))
   const mask = slots.length - 1
-  let hi = END
+  let highestCode = END
   let width = FIRST_WIDTH
   write(CLEAR, width)
   let current = b[0]
@@ -119,24 +119,24 @@ export function lzwEncode(b: Uint8Array): Uint8Array {
         current = entry & (TABLE_SIZE - 1)
         continue
       }
-      slots[slot] = (key << LAST_WIDTH) | (hi + 1)
+      slots[slot] = (key << LAST_WIDTH) | (highestCode + 1)
     }
     write(current, width)
-    if (++hi === 1 << width) width++
-    if (hi === RESET_AT) {
+    if (++highestCode === 1 << width) width++
+    if (highestCode === RESET_AT) {
       write(CLEAR, width)
-      hi = END
+      highestCode = END
       width = FIRST_WIDTH
       slots.fill(0)
     }
     current = next
   }
   write(END, width)
-  if (held > 0) out[size++] = bits
+  if (bitCount > 0) out[size++] = bits
   return out.subarray(0, size)
 }
 
-/** Twice the number of strings, a power of two. */
+/** Returns the size of the hash map: a power of two that is at least twice the number of strings. */
 function slotsFor(length: number): number {
   return 1 << Math.min(13, 33 - Math.clz32(length))
 }

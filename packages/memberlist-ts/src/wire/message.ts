@@ -43,7 +43,7 @@ export interface Suspect {
   readonly From: NodeName
 }
 
-/** From = Node: a voluntary leave. */
+/** Reports a node as gone. If `From` equals `Node`, it has left voluntarily. */
 export interface Dead {
   readonly type: 'dead'
   readonly Incarnation: number

@@ -22,7 +22,7 @@ export class MsgpackReader {
   readonly bytes: Uint8Array
   at: number
   fault: MsgpackDrop | undefined = undefined
-  /** With the fault 'gossip-msgpack-truncated': the number of bytes for the next try. */
+  /** After the fault 'gossip-msgpack-truncated', the length that the buffer needs before another try makes sense. */
   needed = 0
   #items = 0
   #left = 0 // pairs or values of the open struct
@@ -34,18 +34,20 @@ export class MsgpackReader {
     this.at = at
   }
 
-  /** Enters a struct: a map, or (never sent, accepted by the reference) an array in order of declaration. */
+  /** Enters a struct. That is a map, or an array of the fields in their declared order, which the Go library accepts too. */
   open(): void {
     this.#items = 0
     this.#position = 0
-    const head = this.#head()
+    const head = this.#readHead()
     this.#asArray = isArray(head)
     if (this.#asArray) this.#left = this.#arrayCount(head)
     else if (isMap(head)) this.#left = this.#mapCount(head)
-    else this.#left = this.#wrong()
+    else this.#left = this.#failWrongType()
   }
 
-  /** The next field that is among `names` (in order of declaration); others are skipped. Undefined: the struct ends. */
+  /**
+   * Advances to the next field that is in `names`, and returns undefined at the struct's end. `names` has Go's order of fields.
+   */
   field<F extends string>(names: readonly F[]): F | undefined {
     while (this.#left > 0 && this.fault === undefined) {
       this.#left--
@@ -58,21 +60,21 @@ export class MsgpackReader {
   }
 
   uint(max: number): number {
-    const n = this.#integer(this.#head())
+    const n = this.#integer(this.#readHead())
     return n < 0 || n > max ? this.#fail('gossip-msgpack-out-of-range') : n
   }
 
   /** Any signed 64-bit integer; beyond 2^53 it is only approximate. */
   int(): number {
-    const n = this.#integer(this.#head())
+    const n = this.#integer(this.#readHead())
     return n >= INT64_MAX ? this.#fail('gossip-msgpack-out-of-range') : n
   }
 
   bool(): boolean {
-    const head = this.#head()
+    const head = this.#readHead()
     if (head === 0xc2 || head === 0xc3) return head === 0xc3
     const n = this.#integer(head)
-    if (n !== 0 && n !== 1) this.#wrong()
+    if (n !== 0 && n !== 1) this.#failWrongType()
     return n === 1
   }
 
@@ -81,9 +83,9 @@ export class MsgpackReader {
     return byteString(this.view())
   }
 
-  /** A copy, so that a few bytes do not keep the whole packet in memory; null for null. */
+  /** Reads a byte string or null. It copies, so that a few stored bytes do not keep the whole packet in memory. */
   bytesOrNull(): Uint8Array | null {
-    const head = this.#head()
+    const head = this.#readHead()
     if (head === 0xc0) return null
     const length = this.#rawLength(head)
     if (length === 0) return NOTHING
@@ -95,9 +97,9 @@ export class MsgpackReader {
     return this.bytesOrNull() ?? NOTHING
   }
 
-  /** Not a copy. */
+  /** Reads a byte string without copying it. */
   view(): Uint8Array {
-    const head = this.#head()
+    const head = this.#readHead()
     const length = head === 0xc0 ? 0 : this.#rawLength(head)
     this.at += length
     return this.bytes.subarray(this.at - length, this.at)
@@ -105,7 +107,7 @@ export class MsgpackReader {
 
   /** Skips one value of any type. `depth` counts the maps and arrays around it. */
   skip(depth = 1): void {
-    const head = this.#head()
+    const head = this.#readHead()
     if (head <= 0x7f || head >= 0xe0 || head === 0xc0 || head === 0xc2 || head === 0xc3) return
     if (isRaw(head)) {
       const length = this.#rawLength(head) // moves `at` itself, so not in one statement with +=
@@ -119,28 +121,28 @@ export class MsgpackReader {
     }
   }
 
-  /** A whole struct with its own count of items. */
+  /** Skips one struct, which gets a fresh budget of MAX_MSGPACK_ITEMS. */
   skipStruct(): void {
     this.#items = 0
     const head = this.bytes[this.at]
-    if (head !== undefined && !isMap(head) && !isArray(head)) this.#wrong()
+    if (head !== undefined && !isMap(head) && !isArray(head)) this.#failWrongType()
     else this.skip(0)
   }
 
   #skipFixed(head: number): void {
     if (head >= 0xc7 && head <= 0xc9)
-      this.#pass(1 + this.#be(1 << (head - 0xc7))) // ext: length, type, data
+      this.#skipBytes(1 + this.#readBigEndian(1 << (head - 0xc7))) // ext: length, type, data
     else if (head >= 0xd4 && head <= 0xd8)
-      this.#pass(1 + (1 << (head - 0xd4))) // fixext: type, 1..16 bytes
-    else if (head === 0xca || head === 0xcb) this.#pass(head === 0xca ? 4 : 8)
-    else if (head >= 0xcc && head <= 0xcf) this.#pass(1 << (head - 0xcc))
-    else if (head >= 0xd0 && head <= 0xd3) this.#pass(1 << (head - 0xd0))
-    else this.#wrong()
+      this.#skipBytes(1 + (1 << (head - 0xd4))) // fixext: type, 1..16 bytes
+    else if (head === 0xca || head === 0xcb) this.#skipBytes(head === 0xca ? 4 : 8)
+    else if (head >= 0xcc && head <= 0xcf) this.#skipBytes(1 << (head - 0xcc))
+    else if (head >= 0xd0 && head <= 0xd3) this.#skipBytes(1 << (head - 0xd0))
+    else this.#failWrongType()
   }
 
-  /** The one of the names that equals this key. Compared byte by byte: text from the wire never indexes an object. */
+  /** Reads a map key, and finds it in `names`. It compares bytes, so that text from the wire never indexes an object. */
   #key<F extends string>(names: readonly F[]): F | undefined {
-    const length = this.#rawLength(this.#head())
+    const length = this.#rawLength(this.#readHead())
     const start = this.at
     this.at += length
     for (const name of names) if (name.length === length && this.#equals(name, start)) return name
@@ -155,53 +157,53 @@ export class MsgpackReader {
   #integer(head: number): number {
     if (head <= 0x7f) return head
     if (head >= 0xe0) return head - 0x100
-    if (head >= 0xcc && head <= 0xcf) return this.#be(1 << (head - 0xcc))
-    if (head === 0xd0) return (this.#be(1) << 24) >> 24
-    if (head === 0xd1) return (this.#be(2) << 16) >> 16
-    if (head === 0xd2) return this.#be(4) | 0
-    if (head === 0xd3) return (this.#be(4) | 0) * 2 ** 32 + this.#be(4) // in halves: -1 must not round to 0
-    return head === 0xc0 ? 0 : this.#wrong()
+    if (head >= 0xcc && head <= 0xcf) return this.#readBigEndian(1 << (head - 0xcc))
+    if (head === 0xd0) return (this.#readBigEndian(1) << 24) >> 24
+    if (head === 0xd1) return (this.#readBigEndian(2) << 16) >> 16
+    if (head === 0xd2) return this.#readBigEndian(4) | 0
+    if (head === 0xd3) return (this.#readBigEndian(4) | 0) * 2 ** 32 + this.#readBigEndian(4) // in halves: -1 must not round to 0
+    return head === 0xc0 ? 0 : this.#failWrongType()
   }
 
   #rawLength(head: number): number {
     if (head >= 0xa0 && head <= 0xbf) return this.#available(head & 0x1f)
-    if (head >= 0xd9 && head <= 0xdb) return this.#available(this.#be(1 << (head - 0xd9)))
-    if (head >= 0xc4 && head <= 0xc6) return this.#available(this.#be(1 << (head - 0xc4)))
-    return this.#wrong()
+    if (head >= 0xd9 && head <= 0xdb) return this.#available(this.#readBigEndian(1 << (head - 0xd9)))
+    if (head >= 0xc4 && head <= 0xc6) return this.#available(this.#readBigEndian(1 << (head - 0xc4)))
+    return this.#failWrongType()
   }
 
   #mapCount(head: number): number {
-    return this.#count(head <= 0x8f ? head & 0x0f : this.#be(head === 0xde ? 2 : 4), 2)
+    return this.#count(head <= 0x8f ? head & 0x0f : this.#readBigEndian(head === 0xde ? 2 : 4), 2)
   }
 
   #arrayCount(head: number): number {
-    return this.#count(head <= 0x9f ? head & 0x0f : this.#be(head === 0xdc ? 2 : 4), 1)
+    return this.#count(head <= 0x9f ? head & 0x0f : this.#readBigEndian(head === 0xdc ? 2 : 4), 1)
   }
 
-  /** Each value takes at least one byte. */
+  /** Checks the announced size of a map or an array against the limit, and against the bytes left: a value needs at least one. */
   #count(count: number, valuesEach: number): number {
     if (count * valuesEach > MAX_MSGPACK_ITEMS) return this.#fail('gossip-msgpack-too-many-items')
     this.#available(count * valuesEach)
     return this.fault === undefined ? count : 0
   }
 
-  #head(): number {
+  #readHead(): number {
     if (++this.#items > MAX_MSGPACK_ITEMS) this.#fail('gossip-msgpack-too-many-items')
-    return this.#be(1)
+    return this.#readBigEndian(1)
   }
 
-  #be(size: number): number {
+  #readBigEndian(size: number): number {
     if (this.#available(size) === 0) return 0
     let n = 0
     for (let i = 0; i < size; i++) n = n * 0x100 + (this.bytes[this.at++] ?? 0)
     return n
   }
 
-  #pass(length: number): void {
+  #skipBytes(length: number): void {
     this.at += this.#available(length)
   }
 
-  /** The length if so much is left, else a fault and 0. */
+  /** Returns `length` if so many bytes are left. Otherwise it records a fault and returns 0. */
   #available(length: number): number {
     if (this.fault !== undefined) return 0
     if (length <= this.bytes.length - this.at) return length
@@ -209,7 +211,7 @@ export class MsgpackReader {
     return this.#fail('gossip-msgpack-truncated')
   }
 
-  #wrong(): number {
+  #failWrongType(): number {
     return this.#fail('gossip-msgpack-wrong-type')
   }
 

@@ -28,11 +28,11 @@ export interface DecodedPacket {
 
 /** All messages of one datagram. Never throws; one broken part does not affect the others. */
 export function decodePacket(bytes: Uint8Array, sealing: Sealing): DecodedPacket {
-  const found = new Unpacking()
+  const packet = new Unpacking()
   const message = unwrap(new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length), sealing)
-  if ('drop' in message) found.drops.push(message.drop)
-  else found.take(message, 0)
-  return found
+  if ('drop' in message) packet.drops.push(message.drop)
+  else packet.take(message, 0)
+  return packet
 }
 
 /** Removes the layers around the message as a whole: label, encryption, checksum. */
@@ -40,7 +40,7 @@ function unwrap(b: Uint8Array, sealing: Sealing): Uint8Array | Drop<PacketDrop> 
   if (b.length === 0) return { drop: 'gossip-empty' }
   const start = passLabel(b, sealing)
   if (typeof start === 'object') return 'drop' in start ? start : { drop: 'gossip-label-malformed' }
-  const plain = open(b.subarray(start), sealing)
+  const plain = decrypt(b.subarray(start), sealing)
   if ('drop' in plain || plain[0] !== HAS_CRC) return plain
   if (plain.length < CRC_HEADER) return { drop: 'gossip-crc-truncated' }
   const sum = new DataView(plain.buffer, plain.byteOffset).getUint32(1)
@@ -48,7 +48,7 @@ function unwrap(b: Uint8Array, sealing: Sealing): Uint8Array | Drop<PacketDrop> 
 }
 
 /** If incoming encryption is optional, a packet that no key opens is plaintext. */
-function open(b: Uint8Array, sealing: Sealing): Uint8Array | Drop<PacketDrop> {
+function decrypt(b: Uint8Array, sealing: Sealing): Uint8Array | Drop<PacketDrop> {
   if (sealing.keys.length === 0 || b.length === 0) return b
   const plain = openSealed(b, sealing.label, sealing)
   if (!('drop' in plain) || sealing.verifyIncoming) return plain
@@ -104,9 +104,9 @@ class Unpacking implements DecodedPacket {
 }
 
 export interface PacketOptions {
-  /** Kept only if it makes the packet shorter. */
+  /** Whether to try compression. It is used only if it makes the packet shorter. */
   readonly compress: boolean
-  /** Only to a known node whose pmax is 5 or more. */
+  /** Whether to add a checksum. The receiver must understand protocol version 5. */
   readonly crc: boolean
 }
 

@@ -34,7 +34,7 @@ export function encodePing(m: Ping): Uint8Array {
   return typedMap(PING, [['Node', m.Node], ['SeqNo', m.SeqNo], ...sourceFields(m)])
 }
 
-/** The target of the answer to a ping or indirect ping; in sorted order. */
+/** Returns the fields that say where to send the answer, sorted by key. Empty ones are left out. */
 export function sourceFields(m: Ping | IndirectPing): [string, FieldValue][] {
   const fields: [string, FieldValue][] = []
   if (m.SourceAddr.length > 0) fields.push(['SourceAddr', m.SourceAddr])

@@ -38,7 +38,7 @@ export function readPushPullHeader(r: MsgpackReader): PushPullHeader {
   return { Nodes, UserStateLen, Join }
 }
 
-/** PROTOCOL.md#limits */
+/** Checks the announced counts against PROTOCOL.md#limits. */
 export function withinLimits({ Nodes, UserStateLen }: PushPullHeader): boolean {
   return Nodes >= 0 && Nodes <= MAX_PUSH_PULL_NODES && UserStateLen >= 0 && UserStateLen <= MAX_STREAM_BODY
 }

@@ -5,7 +5,7 @@ import { MsgpackReader } from './msgpack-reader.ts'
 import { readPushPullHeader, withinLimits } from './push-pull.ts'
 import { readUserHeader } from './user.ts'
 
-/** The position in an unfinished plaintext push/pull; opaque, valid for longer buffers with the same beginning. */
+/** How far an incomplete plaintext push/pull has been scanned. The scan resumes there when more bytes have arrived. */
 export interface StreamPlace {
   readonly at: number
   readonly nodesLeft: number
@@ -19,17 +19,17 @@ export type StreamEnd =
   | Drop<StreamDrop>
 
 /**
- * Finds where the plaintext message that begins at `start` ends: streams have no end marker, so it follows from msgpack and the announced
- * counts. With its own `resume` it reads no node of a push/pull twice.
+ * Finds the end of the plaintext message that begins at `start`. A stream has no end marker, so the end follows from msgpack and
+ * the announced counts. Pass the last result's `resume` back, so that a large push/pull is scanned only once.
  */
 export function findStreamEnd(b: Uint8Array, start: number, resume?: StreamPlace): StreamEnd {
-  const found = look(b, start, resume)
+  const found = scanMessage(b, start, resume)
   const min = 'end' in found ? found.end : 'more' in found ? found.atLeast : 0
   return min - start > MAX_STREAM_PLAIN ? { drop: 'gossip-stream-too-long' } : found
 }
 
-function look(b: Uint8Array, start: number, resume: StreamPlace | undefined): StreamEnd {
-  if (resume !== undefined) return passNodes(new MsgpackReader(b, resume.at), resume)
+function scanMessage(b: Uint8Array, start: number, resume: StreamPlace | undefined): StreamEnd {
+  if (resume !== undefined) return skipNodes(new MsgpackReader(b, resume.at), resume)
   const r = new MsgpackReader(b, start + 1)
   switch (b[start]) {
     case undefined:
@@ -39,37 +39,37 @@ function look(b: Uint8Array, start: number, resume: StreamPlace | undefined): St
     case ERR:
     case COMPRESS:
       r.skipStruct()
-      return stopped(r) ?? { end: r.at }
+      return resultOfFault(r) ?? { end: r.at }
     case USER: {
       const length = readUserHeader(r)
       if (r.fault === undefined && (length < 0 || length > MAX_STREAM_BODY)) return { drop: 'gossip-stream-count-out-of-range' }
-      return stopped(r) ?? bytesUpTo(b, r.at + length)
+      return resultOfFault(r) ?? bytesUpTo(b, r.at + length)
     }
     case PUSH_PULL: {
       const header = readPushPullHeader(r)
       if (r.fault === undefined && !withinLimits(header)) return { drop: 'gossip-stream-count-out-of-range' }
-      return stopped(r) ?? passNodes(r, { at: r.at, nodesLeft: header.Nodes, userStateLen: header.UserStateLen })
+      return resultOfFault(r) ?? skipNodes(r, { at: r.at, nodesLeft: header.Nodes, userStateLen: header.UserStateLen })
     }
     default:
-      return { end: start + 1 } // no message of a stream: its type byte is enough to refuse it
+      return { end: start + 1 } // an unknown type, which the decoder refuses by this byte alone
   }
 }
 
-function passNodes(r: MsgpackReader, place: StreamPlace): StreamEnd {
+function skipNodes(r: MsgpackReader, place: StreamPlace): StreamEnd {
   const { userStateLen } = place
   let { at, nodesLeft } = place
   for (; nodesLeft > 0; nodesLeft--) {
     r.skipStruct()
     // Every node behind this one takes at least a byte.
-    const stop = stopped(r, nodesLeft - 1 + userStateLen, { at, nodesLeft, userStateLen })
+    const stop = resultOfFault(r, nodesLeft - 1 + userStateLen, { at, nodesLeft, userStateLen })
     if (stop !== undefined) return stop
     at = r.at
   }
   return bytesUpTo(r.bytes, at + userStateLen, { at, nodesLeft, userStateLen })
 }
 
-/** Why the reader stopped, if it did; at least `behind` bytes follow the missing ones. */
-function stopped(r: MsgpackReader, behind = 0, resume?: StreamPlace): StreamEnd | undefined {
+/** Turns the reader's fault, if any, into a drop or a wait. At least `behind` bytes are known to follow the missing ones. */
+function resultOfFault(r: MsgpackReader, behind = 0, resume?: StreamPlace): StreamEnd | undefined {
   if (r.fault === undefined) return undefined
   return r.fault === 'gossip-msgpack-truncated' ? { more: true, atLeast: r.needed + behind, resume } : { drop: r.fault }
 }

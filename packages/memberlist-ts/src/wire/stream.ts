@@ -18,15 +18,15 @@ import type { Sealing } from './sealing.ts'
 import { findStreamEnd, type StreamPlace } from './stream-end.ts'
 
 const FRAME_HEADER = 5
-const ASKED: readonly StreamMessage['type'][] = ['ping', 'pushPull', 'user']
-const ANSWERED: readonly StreamMessage['type'][] = ['ack', 'pushPull', 'err']
+const REQUEST_TYPES: readonly StreamMessage['type'][] = ['ping', 'pushPull', 'user']
+const RESPONSE_TYPES: readonly StreamMessage['type'][] = ['ack', 'pushPull', 'err']
 
 export type DecodedStream =
   /** At least `atLeast` bytes are needed. Pass `resume` back then, so that nothing is read twice. */
   | { readonly more: true; readonly atLeast: number; readonly resume: StreamPlace | undefined }
-  /** `length` bytes of the buffer made the message; the rest is not ours. */
+  /** The message is complete, and took the first `length` bytes of the buffer. */
   | { readonly message: StreamMessage; readonly length: number }
-  /** The answer of the accepting end: an err message, or nothing. The dialling end always closes. */
+  /** The message is refused. `reply` says whether to send an err message before closing, which only the accepting end does. */
   | { readonly drop: StreamDrop; readonly reply: 'err' | 'close' }
 
 export interface StreamReading {
@@ -35,7 +35,7 @@ export interface StreamReading {
   readonly resume?: StreamPlace | undefined
 }
 
-/** The one message of one direction of a connection, from what is buffered so far. Never throws. */
+/** Decodes a request or a response from the bytes received so far. It never throws. */
 export function decodeStream(buffered: Uint8Array, sealing: Sealing, { accepting, resume }: StreamReading): DecodedStream {
   const b = new Uint8Array(buffered.buffer, buffered.byteOffset, buffered.length)
   const refuse = (drop: StreamDrop) => ({ drop, reply: accepting ? 'err' : 'close' }) as const
@@ -62,14 +62,14 @@ export function decodeStream(buffered: Uint8Array, sealing: Sealing, { accepting
     if (inner.length === 0) return refuse('gossip-plaintext-empty')
     const message = decodeMessage(inner, 'stream')
     if ('drop' in message) return { drop: message.drop, reply: 'close' }
-    const expected = (accepting ? ASKED : ANSWERED).includes(message.type)
+    const expected = (accepting ? REQUEST_TYPES : RESPONSE_TYPES).includes(message.type)
     return expected ? { message, length } : { drop: 'gossip-type-misplaced', reply: 'close' }
   }
 }
 
 type Frame = { readonly plain: Uint8Array; readonly end: number } | ReturnType<typeof wait> | Drop<StreamDrop>
 
-/** The announced length is checked before anything more is read. */
+/** Decrypts the frame at `start`. An excessive length is refused before its bytes are awaited. */
 function openFrame(b: Uint8Array, start: number, sealing: Sealing): Frame {
   if (sealing.keys.length === 0) return { drop: 'gossip-stream-encrypted-without-key' }
   const body = start + FRAME_HEADER
@@ -78,7 +78,7 @@ function openFrame(b: Uint8Array, start: number, sealing: Sealing): Frame {
   if (length > MAX_STREAM_BODY) return { drop: 'gossip-stream-too-long' }
   const end = body + length
   if (b.length < end) return wait(end)
-  const plain = openSealed(b.subarray(body, end), authenticated(b.subarray(start, body), sealing), sealing)
+  const plain = openSealed(b.subarray(body, end), additionalData(b.subarray(start, body), sealing), sealing)
   return 'drop' in plain ? plain : { plain, end }
 }
 
@@ -103,13 +103,13 @@ export function encodeStream(
   if (sealed) {
     b[start] = ENCRYPT
     new DataView(b.buffer).setUint32(start + 1, length)
-    putSealed(b, body, plain, authenticated(b.subarray(start, body), sealing), sealing)
+    putSealed(b, body, plain, additionalData(b.subarray(start, body), sealing), sealing)
   } else b.set(plain, start)
   return b
 }
 
-/** The frame's header, then the label, whether or not the label is sent in this direction. */
-function authenticated(header: Uint8Array, { label }: Sealing): Uint8Array {
+/** Builds GCM's additional authenticated data: the frame's header and the label, even in a response, which carries no label. */
+function additionalData(header: Uint8Array, { label }: Sealing): Uint8Array {
   const aad = new Uint8Array(FRAME_HEADER + label.length)
   aad.set(header)
   aad.set(label, FRAME_HEADER)
