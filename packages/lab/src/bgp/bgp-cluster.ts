@@ -1,4 +1,4 @@
-/** Built speakers with NET_RAW alone on a routed LAN, and a router whose configuration `clarion peers --router-config` prints. */
+/** Runs the built speakers, with only NET_RAW, beside a real router that `clarion peers --router-config` configures. */
 import { randomBytes } from 'node:crypto'
 import { join } from 'node:path'
 import { HTTP_PORT, NAMESPACE, SPEAKER_LABELS, UDP_PORT } from '../cluster/manifests.ts'
@@ -15,7 +15,7 @@ import { buildRoutedLan, ROUTED_POOLS, type RoutedLan } from './routed-lan.ts'
 import { type Router, type RouterKind, startRouter } from './routers.ts'
 
 const ONLY_NET_RAW = ['setpriv', '--bounding-set=-all,+net_raw', '--inh-caps=-all']
-const PATIENCE_MS = 60_000
+const LOG_TIMEOUT_MS = 60_000
 
 interface SpeakerOptions {
   readonly nodeFlags?: readonly string[]
@@ -31,7 +31,10 @@ export class BgpCluster {
   readonly #speakers = new Map<Host, Program>()
   #router: Router | undefined
 
-  /** The cluster has the files `pool`, `advertisement`, `web` and one for each node. It has no peer, and nothing runs yet. */
+  /**
+   * Builds the LAN, and writes the manifests `gossip`, `pool`, `advertisement`, `web` and one for each node. There is no BGPPeer
+   * yet, and no program runs.
+   */
   constructor(nodes: number, lifetime: Lifetime, prefix = 'clarion-bgp') {
     this.lifetime = lifetime
     this.lan = buildRoutedLan({ prefix, nodes, lifetime })
@@ -48,18 +51,18 @@ export class BgpCluster {
     this.#programs.write(`${file}.json`, JSON.stringify({ apiVersion: 'v1', kind: 'List', items: objects }))
   }
 
-  /** Returns the output of the command line. */
+  /** Runs `clarion` on this cluster, and returns its output. */
   clarion(...args: readonly string[]): string {
     return this.clarionOf(DIST, ...args)
   }
 
-  /** Returns the output of the command line of another build. */
+  /** Runs the `clarion` of the build in `dist`, and returns its output. */
   clarionOf(dist: string, ...args: readonly string[]): string {
     const command = [process.execPath, join(dist, 'clarion.mjs'), ...args, '--cluster', `folder:${this.#programs.folder}`]
     return run('ip', ['netns', 'exec', this.lan.switchNs, ...command])
   }
 
-  /** Replaces the router by one for the present peers. `edit` does what its operator would. */
+  /** Restarts the router with a configuration for the present BGPPeers. `edit` can change that text first. */
   async startRouter(kind: RouterKind, edit = (config: string) => config): Promise<Router> {
     await this.stopRouter()
     this.#router = await startRouter(kind, this.lan.router, edit(this.clarion('peers', '--router-config', kind)), this.lifetime)
@@ -74,7 +77,7 @@ export class BgpCluster {
   }
 
   startSpeaker(host: Host, { nodeFlags = [], env, dist = DIST }: SpeakerOptions = {}): Program {
-    const own = [
+    const nodeArgs = [
       '--node-name',
       host.name,
       '--pod-name',
@@ -84,9 +87,9 @@ export class BgpCluster {
       '--ml-labels',
       SPEAKER_LABELS,
     ]
-    const args = [...nodeFlags, join(dist, 'speaker.mjs'), '--cluster', `folder:${this.#programs.folder}`, ...own]
-    const surroundings = { host, inside: [...OWN_SHARE, ...ONLY_NET_RAW], env: { METALLB_NAMESPACE: NAMESPACE, ...env } }
-    const speaker = start({ name: `speaker ${host.name}`, command: process.execPath, args, ...surroundings }, this.lifetime)
+    const args = [...nodeFlags, join(dist, 'speaker.mjs'), '--cluster', `folder:${this.#programs.folder}`, ...nodeArgs]
+    const placement = { host, inside: [...OWN_SHARE, ...ONLY_NET_RAW], env: { METALLB_NAMESPACE: NAMESPACE, ...env } }
+    const speaker = start({ name: `speaker ${host.name}`, command: process.execPath, args, ...placement }, this.lifetime)
     this.#speakers.set(host, speaker)
     return speaker
   }
@@ -101,14 +104,14 @@ export class BgpCluster {
     return speaker
   }
 
-  /** The log of the node's speaker from now on. Lines are chosen by the values of their fields. */
+  /** Watches the speaker's log from now on. `next` awaits the first line with the given fields, and `all` lists those so far. */
   watchLog(node: Host): { next(fields: object): Promise<LogLine>; all(fields: object): readonly string[] } {
     const { log } = this.speaker(node)
     const since = log.mark()
     const has = (fields: object) => (line: LogLine) =>
       Object.entries(fields).every(([name, value]) => line.fields[name] === value)
     return {
-      next: (fields) => log.waitFor(has(fields), { what: JSON.stringify(fields), within: PATIENCE_MS, since }),
+      next: (fields) => log.waitFor(has(fields), { what: JSON.stringify(fields), within: LOG_TIMEOUT_MS, since }),
       all: (fields) =>
         log.lines
           .slice(since)

@@ -1,4 +1,4 @@
-/** Nodes fail and leave, while a client behind the router counts its losses. Tests, benchmark and demo share these. */
+/** Failures and drains of BGP nodes. Each returns how many packets a client behind the router lost meanwhile. */
 import { extname, join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { UDP_PORT } from '../cluster/manifests.ts'
@@ -30,7 +30,7 @@ const routedAround = ({ lan }: BgpCluster, node: Host) =>
     lan.nodes.filter((other) => other !== node),
   )
 
-/** The cable is pulled until the router has noticed it. Resolves when the node is a next hop again. */
+/** Pulls a node's cable until the router has dropped its route. Resolves when the node is a next hop again. */
 export async function cutNode(cluster: BgpCluster, node: Host): Promise<Flows> {
   const flows = await flowsDuring(cluster, () => {
     cluster.faults.pullCable(node)
@@ -55,7 +55,7 @@ export async function drainNode(cluster: BgpCluster, node: Host): Promise<Flows>
   return flows
 }
 
-/** The speaker's pod is replaced, or the speaker is killed. Its successor starts `pauseMs` later. */
+/** Ends a speaker by a rolling update or by SIGKILL, and starts its successor `pauseMs` later. */
 export const restartSpeaker = (cluster: BgpCluster, node: Host, how: 'update' | 'kill', pauseMs = 0): Promise<Flows> =>
   flowsDuring(cluster, async () => {
     if (how === 'update') {

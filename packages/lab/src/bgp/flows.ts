@@ -9,19 +9,19 @@ import { setTimeout as sleep } from 'node:timers/promises'
 export interface Flows {
   readonly sent: number
   readonly lost: number
-  /** From the first lost datagram to the last. */
+  /** The time between the first lost datagram and the last. */
   readonly lossMs: number
   readonly answersByNode: Readonly<Record<string, number>>
 }
 
 const MARGIN_MS = 300
 const [address, port] = process.argv.slice(2)
-const unanswered = new Map<number, number>()
+const unansweredSentAt = new Map<number, number>()
 const answersByNode: Record<string, number> = {}
 const sockets = Array.from({ length: 64 }, () =>
   createSocket('udp4', (datagram) => {
     const [number, node = ''] = datagram.toString().split(' ')
-    if (unanswered.delete(Number(number))) answersByNode[node] = (answersByNode[node] ?? 0) + 1
+    if (unansweredSentAt.delete(Number(number))) answersByNode[node] = (answersByNode[node] ?? 0) + 1
   }),
 )
 
@@ -29,7 +29,7 @@ let sent = 0
 const begun = performance.now()
 const sending = setInterval(() => {
   for (const now = performance.now(); sent < now - begun; sent++) {
-    unanswered.set(sent, now)
+    unansweredSentAt.set(sent, now)
     sockets[sent % sockets.length]?.send(String(sent), Number(port), address, () => {})
   }
 }, 1)
@@ -40,6 +40,6 @@ await once(process.stdin, 'data')
 await sleep(MARGIN_MS)
 clearInterval(sending)
 await sleep(MARGIN_MS)
-const lostAt = [...unanswered.values()]
+const lostAt = [...unansweredSentAt.values()]
 const flows: Flows = { sent, lost: lostAt.length, lossMs: (lostAt.at(-1) ?? 0) - (lostAt[0] ?? 0), answersByNode }
 console.log(JSON.stringify({ msg: 'result', flows }))

@@ -32,7 +32,7 @@ export const secretObject = (name: string, stringData: Readonly<Record<string, s
   stringData,
 })
 
-/** A node that is named twice has two endpoints. */
+/** Returns a Service that has these IPs, and its EndpointSlice with one endpoint for each entry of `nodes`. */
 export function serviceObjects(name: string, ips: readonly string[], nodes: readonly Host[], spec: object = {}) {
   const [metadata, ports] = [{ name, namespace: 'default' }, [{ name: 'echo', protocol: 'UDP', port: UDP_PORT }]]
   const families = ips.length > 1 ? { ipFamilyPolicy: 'RequireDualStack', ipFamilies: ['IPv4', 'IPv6'] } : {}

@@ -36,16 +36,16 @@ export class Racks {
     for (const { ns } of nodes) ipBatch(ns, [`route add default via ${ROUTER.ip} metric 200`])
   }
 
-  plug({ name, ns }: Host, rack: RouterKind, card: string, address: string): void {
+  plug({ name, ns }: Host, rack: RouterKind, nic: string, address: string): void {
     const { switchNs } = this.#cluster.lan
     ipBatch(ns, [
-      `link add ${card} up type veth peer name ${name}-${card} netns ${switchNs}`,
-      `address add ${address}/24 dev ${card}`,
+      `link add ${nic} up type veth peer name ${name}-${nic} netns ${switchNs}`,
+      `address add ${address}/24 dev ${nic}`,
     ])
-    ipBatch(switchNs, [`link set ${name}-${card} master rack-${rack} up`])
+    ipBatch(switchNs, [`link set ${name}-${nic} master rack-${rack} up`])
   }
 
-  /** Gives the node a cable, an address and a default route in this rack. Its Node object follows. */
+  /** Gives the node a cable, an address and a default route in this rack, and makes that address the Node's InternalIP. */
   install(node: Host, rack: RouterKind): void {
     const ip = addressIn(rack, node)
     this.plug(node, rack, 'eth1', ip)

@@ -15,12 +15,13 @@ export const ROUTED_POOLS = ['203.0.113.0/24', '198.18.0.0/16', '2001:db8:f::/64
 /** The router's addresses on the LAN, and on its other link. */
 export const ROUTER = { ip: '192.0.2.8', ip6: '2001:db8:1::8', farIp: '198.51.100.1' }
 
-/** Node.js does not take a name with an underscore for the zone of an address. */
+/** The names have an underscore, because Node.js rejects such a name as an IPv6 zone and the speaker must cope with that. */
 export const UPLINKS = ['up_1', 'up_2'] as const
 export type Uplink = (typeof UPLINKS)[number]
 
-/** The router's port for an uplink, and the link-local address of the node's end. */
+/** Returns the name of the router's port for a node's uplink. */
 export const portOf = (node: Host, uplink: Uplink): string => `${node.name}-${uplink}`
+/** Returns the link-local address that the node's uplink derives from its MAC. */
 export const linkLocalOn = (node: Host, uplink: Uplink): string => `fe80::ff:fe00:${uplink.at(-1)}${node.mac.slice(-2)}`
 
 export function addUplink(router: Host, node: Host, uplink: Uplink): void {
@@ -72,7 +73,7 @@ export function buildRoutedLan(options: Pick<LanOptions, 'prefix' | 'nodes' | 'l
   }
 }
 
-/** Waits for a state of the router, and shows the difference if it does not come. */
+/** Polls `read` until it returns `wanted`. On timeout the error shows the difference. */
 export async function becomes<T>(read: () => T, wanted: T): Promise<void> {
   await eventually('a state', async () => isDeepStrictEqual(read(), wanted)).catch(() => assert.deepEqual(read(), wanted))
 }

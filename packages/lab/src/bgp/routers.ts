@@ -17,7 +17,7 @@ import { ROUTER } from './routed-lan.ts'
 export type RouterKind = 'frr' | 'bird'
 type RouterHost = Pick<Host, 'name' | 'ns'>
 
-/** A path as the router shows it. Large communities follow the others. */
+/** A BGP path as the router shows it. `communities` lists the standard ones first, and then the large ones. */
 export interface ShownPath {
   readonly nextHop: string
   readonly asPath: string
@@ -80,7 +80,7 @@ async function startBird(host: RouterHost, config: string, folder: string, lifet
   }
 }
 
-/** The configuration of a BIRD that stands on a node in the speaker's place. */
+/** Configures a BIRD that announces the prefixes from a node, as a baseline for the speaker. */
 export const birdAnnouncer = (prefixes: readonly string[], settings = ''): string => `protocol device {}
 protocol bfd {}
 protocol static { ipv4; ${prefixes.map((prefix) => `route ${prefix} blackhole;`).join('\n')} }
@@ -90,7 +90,7 @@ protocol bgp tor {
 }
 `
 
-/** BIRD's whole table, by prefix. It does not block, because the caller may also run a proxy. */
+/** Reads BIRD's whole table, by prefix. It is asynchronous, so that a proxy in the caller's process keeps running. */
 export async function readBirdRoutes({ folder }: Router): Promise<ReadonlyMap<string, readonly ShownPath[]>> {
   const args = ['-s', join(folder, 'bird.ctl'), 'show route all']
   const { stdout } = await promisify(execFile)('birdc', args, { env: SYSTEM_ENV, timeout: 30_000 })
@@ -109,7 +109,10 @@ function readBirdPath(text: string): ShownPath {
   }
 }
 
-/** Words before a command that sees `folder` as FRR's /etc/frr and /run/frr. Its children end with it, also those of another user. */
+/**
+ * Returns a command prefix that mounts `folder` as /etc/frr and /run/frr. Its PID namespace ends FRR's daemons with the command,
+ * even after they have changed their user.
+ */
 export function withFrrFolder(folder: string): readonly string[] {
   const mounts = 'mount -t tmpfs lab /run; mkdir /run/frr; mount -B "$0" /run/frr; mount -B "$0" /etc/frr; mount -B "$0" /var/tmp'
   return ['unshare', '--mount', '--pid', '--fork', '--kill-child', 'sh', '-ec', `${mounts}; exec "$@"`, folder]

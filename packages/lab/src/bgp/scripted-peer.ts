@@ -27,7 +27,10 @@ function onMessage(socket: Socket, handle: (message: Message) => void): void {
   })
 }
 
-/** Sends the bytes and an OPEN. A session that has survived the bytes answers that with 5/3. */
+/**
+ * Sends the bytes and then a second OPEN. If the session has survived the bytes, the speaker refuses that OPEN with NOTIFICATION
+ * 5/3 (unexpected message in Established).
+ */
 function sendAndProbe(socket: Socket, bytes: readonly Uint8Array[], fields: object): void {
   onMessage(socket, (m) => m.type === 'notification' && print('answer', { ...fields, answer: `${m.code}/${m.subcode}` }))
   socket.end(Buffer.concat([...bytes, GREETING]))
@@ -51,7 +54,9 @@ const SCRIPTS: Readonly<Record<string, (socket: Socket) => void>> = {
     const { meaning, bytes = KEEPALIVE, isOpen } = FAULTY_VECTORS[done++ % FAULTY_VECTORS.length] ?? {}
     sendAndProbe(socket, isOpen ? [bytes] : [GREETING, bytes], { meaning })
   },
-  /** A connection gets changed messages up to the first that is no UPDATE, because the speaker reads no further after a fault. */
+  /**
+   * Sends mutated messages. A connection ends with the first that is no valid UPDATE, because the speaker may stop reading there.
+   */
   fuzz(socket) {
     if (done >= Number(count)) return print('done')
     const messages = [mutateMessage()]
@@ -59,7 +64,7 @@ const SCRIPTS: Readonly<Record<string, (socket: Socket) => void>> = {
     done += messages.length
     sendAndProbe(socket, messages[0]?.[18] === 1 ? messages : [GREETING, ...messages], {})
   },
-  /** Each route has an UPDATE of its own. */
+  /** Sends COUNT routes on the first connection, each in its own UPDATE. */
   flood(socket) {
     const update =
       VECTORS.find(({ meaning }) => meaning === 'UPDATE announces 198.51.100.7/32 via 192.0.2.102')?.bytes ?? KEEPALIVE
@@ -68,7 +73,7 @@ const SCRIPTS: Readonly<Record<string, (socket: Socket) => void>> = {
     for (let i = 1; i <= Number(count); i++) table.writeUInt32BE(0x0a00_0000 + i, i * update.length - 4)
     sendAndProbe(socket, [GREETING, table], {})
   },
-  /** It asks for all routes again and again, and reads none. */
+  /** Sends COUNT route refreshes and reads nothing, so that the speaker's send buffer fills. */
   deaf(socket) {
     socket.setNoDelay().write(GREETING)
     const asking = setInterval(() => {

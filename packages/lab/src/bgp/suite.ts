@@ -25,7 +25,7 @@ export function clusterTest(
   })
 }
 
-/** Prints the time beside its goal. A busy machine may take four times as long. */
+/** Prints a time beside its goal, and fails only at four times the goal, because the machine may be busy. */
 export function assertTime(what: string, ms: number, goalMs: number): void {
   const figure = `${what}: ${Math.round(ms)} ms (goal ${goalMs} ms)`
   console.log(`  figures: ${figure}`)

@@ -27,7 +27,7 @@ export async function announceServices(
   return speakers
 }
 
-/** The cluster has pools, and no Service. Nothing runs yet. */
+/** Writes the manifests of a cluster with a pool but without Services. It starts no program. */
 export function prepareCluster(nodes: readonly Host[], lifetime: Lifetime): Programs {
   const programs = openPrograms(lifetime)
   const manifests = clusterManifests({ nodes, addresses: DOCUMENTATION.pools, secret: randomBytes(16).toString('base64') })

@@ -5,7 +5,7 @@ import { parseIp } from '@clarion/inet'
 
 const rank = rankBy((text) => createHash('sha256').update(text).digest('hex'))
 
-/** Nodes of the LAN in the order of preferred owners for the address. */
+/** Sorts the nodes as the speakers' election does for this address, with the preferred owner first. */
 export function electionOrder<T extends { readonly name: string }>(
   { nodes }: { readonly nodes: readonly T[] },
   address: string,

@@ -11,33 +11,33 @@ import { addClusterNetwork, buildLan, type Host, type Lan } from '../network/top
 import { clusterManifests, HTTP_PORT, UDP_PORT, WEB } from './manifests.ts'
 import { DIST, openPrograms, type Programs } from './programs.ts'
 
-const READY_WITHIN = 30_000 // ms
+const READY_WITHIN_MS = 30_000
 const POOL = '192.0.2.128/25'
 
 export interface LanClusterOptions {
-  /** The names of the namespaces begin with it. */
+  /** The prefix for the names of the network namespaces. */
   readonly prefix: string
   readonly nodes: number
   readonly lifetime: Lifetime
-  /** Bundles of the first release. */
+  /** The folder with the bundles that the cluster starts with. The default is this working tree's. */
   readonly dist?: string
-  /** The number of nodes, the last ones, that are in the cluster and switched off: without cable and speaker. */
+  /** The last so many nodes start switched off: they have a Node object, but neither cable nor speaker. */
   readonly off?: number
-  /** Whether nodes have a network of their own beside the LAN, where gossip is. */
+  /** Whether the nodes gossip on a second network, apart from the clients' LAN. */
   readonly twoNetworks?: boolean
   /** Further flags of each speaker. */
   readonly flags?: readonly string[]
-  /** Default: a LAN, a secret and a pool of its own. */
+  /** Puts the cluster on an existing LAN. By default it builds its own, with its own secret and pool. */
   readonly shared?: SharedLan
 }
 
-/** The part of one cluster, where several share a LAN. */
+/** The settings of one of several clusters on the same LAN. */
 export interface SharedLan {
   /** Its `nodes` are those of this cluster. */
   readonly lan: Lan
   readonly secret: string
   readonly pool: string
-  /** Speakers know their cluster by it. */
+  /** The UID of the Service `default/kubernetes`, by which speakers tell the clusters apart. */
   readonly clusterUid: string
 }
 
@@ -50,25 +50,27 @@ export interface LanCluster {
   readonly secret: string
   /** The address of shop/web, with an echo on port 7. */
   readonly address: string
-  /** Changes a manifest, starting from its first form; without a change, restores that. */
+  /** Applies `change` to a manifest's original text, and writes the result. Without `change` it restores the original. */
   edit(name: string, change?: (text: string) => string): void
-  /** The node from the view of the others: by its cable to the cluster network, if there is one. */
+  /** Returns the node with the address and port that it gossips on. With `twoNetworks` those are not on the LAN. */
   member(node: Host): Host
   speaker(node: Host): Program
-  /** Resolves when any node has announced the address. A better candidate may take a new one from its first link owner. */
+  /**
+   * Resolves when any speaker has announced the IP. That need not be its final owner, because a better candidate may take over.
+   */
   announced(ip: string): Promise<unknown>
   /** Starts the node's speaker, which must not run; resolves when it has joined the others. */
   start(node: Host, dist?: string): Promise<void>
   kill(node: Host): Promise<unknown>
-  /** Stops the controller, if one runs, and starts another; resolves when the address is given. */
+  /** Starts or restarts the controller, and resolves when it has logged the IP of shop/web. */
   startController(dist?: string): Promise<void>
   stopController(): Promise<unknown>
-  /** Datagrams that the echoes were too slow to read, so far. */
+  /** Counts the datagrams that the nodes have dropped so far because a receive buffer was full. */
   unread(): Promise<number>
 }
 
 export async function openLanCluster(options: LanClusterOptions): Promise<LanCluster> {
-  const { prefix, nodes, lifetime, dist: first = DIST, off = 0, flags = [], shared } = options
+  const { prefix, nodes, lifetime, dist: defaultDist = DIST, off = 0, flags = [], shared } = options
   const lan = shared?.lan ?? buildLan({ prefix, nodes, lifetime })
   const programs = openPrograms(lifetime)
   const { secret = randomBytes(16).toString('base64'), pool = POOL, clusterUid } = shared ?? {}
@@ -98,20 +100,20 @@ export async function openLanCluster(options: LanClusterOptions): Promise<LanClu
     },
     announced(ip: string) {
       const isGain = ({ fields }: LogLine) => fields.op === 'announce' && fields.ip === ip
-      const wait = { what: `an announcement of ${ip}`, within: READY_WITHIN }
+      const wait = { what: `an announcement of ${ip}`, within: READY_WITHIN_MS }
       return Promise.any(Array.from(speakers.values(), ({ log }) => log.waitFor(isGain, wait)))
     },
     kill: (node: Host) => cluster.speaker(node).kill(),
-    async start(node: Host, dist = first) {
+    async start(node: Host, dist = defaultDist) {
       const speaker = programs.speaker(cluster.member(node), flags, [], dist)
       speakers.set(node.name, speaker)
-      await speaker.log.message('joined', { within: READY_WITHIN })
+      await speaker.log.message('joined', { within: READY_WITHIN_MS })
     },
-    async startController(dist = first) {
+    async startController(dist = defaultDist) {
       await controller?.stop()
       controller = programs.controller({ ns: lan.switchNs }, [], dist)
       const what = address === '' ? 'ip allocated' : 'ip kept'
-      const { fields } = await controller.log.message(what, { within: READY_WITHIN }, (f) => f.service === WEB)
+      const { fields } = await controller.log.message(what, { within: READY_WITHIN_MS }, (f) => f.service === WEB)
       address = String(Array.isArray(fields.ips) ? fields.ips[0] : '')
     },
     stopController: async () => controller?.stop(),

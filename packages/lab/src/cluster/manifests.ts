@@ -27,7 +27,7 @@ export interface ClusterOptions {
 
 type Manifest = Readonly<Record<string, unknown>>
 
-/** Files of the folder, by name. Pools come with the Services, speakers with their nodes. */
+/** Returns the YAML files of a cluster folder, by file name. */
 export function clusterManifests({
   nodes,
   addresses,
@@ -99,7 +99,7 @@ const memberlist = (secretkey: string) => ({
   stringData: { secretkey },
 })
 
-/** The Service that each cluster has from its beginning. */
+/** The Service `default/kubernetes`, whose UID identifies the cluster. */
 const apiServer = (uid: string) => ({
   apiVersion: 'v1',
   kind: 'Service',

@@ -5,7 +5,7 @@ import { stringify } from 'yaml'
 export const MANY_ADDRESSES = '198.18.0.0/16'
 export const manyAddress = (i: number): string => `198.18.${i >> 8}.${i & 255}`
 
-/** Manifests of Services with one endpoint each, on the node with the name `nodeOf`. */
+/** Returns the manifests of `count` Services. Service i has one endpoint, on the node `nodeOf(i)`. */
 export const servicesWithAddresses = (count: number, nodeOf: (i: number) => string | undefined): readonly string[] =>
   Array.from({ length: count }, (_, i) => service(i, nodeOf(i)))
 

@@ -10,17 +10,22 @@ import { NAMESPACE, SPEAKER_LABELS } from './manifests.ts'
 /** The bundles of this working tree. In the packaged demo this file is itself a part of dist/demo. */
 export const DIST = join(import.meta.dirname, import.meta.filename.endsWith('.ts') ? '../../../../dist' : '..')
 
-/** A node has CPUs of its own. Here it has a fixed share of this machine's (sched(7), autogroup), if that is allowed. */
+/**
+ * A command prefix that gives a program its own scheduler group with a high weight (autogroup in sched(7)), if that is allowed. A
+ * real node has its own CPUs, so other work on this machine should not starve it.
+ */
 export const OWN_SHARE = ['setsid', 'sh', '-c', '{ echo -10 >/proc/self/autogroup; } 2>/dev/null; exec "$@"', 'sh']
 
 export interface Programs {
-  /** The folder that is the cluster. */
+  /** The folder of manifests, which stands in for the API server. */
   readonly folder: string
   /** Writes or overwrites a manifest file. */
   write(name: string, text: string): void
-  /** It needs no network of its own: any namespace will do. `dist`: the bundles of another release. */
+  /** Starts a controller in the host's network namespace. `dist` selects the bundles of another release. */
   controller(host: Pick<Host, 'ns'>, args?: readonly string[], dist?: string): Program
-  /** `preload`: modules that are imported before the program, for faults that no operator can cause. */
+  /**
+   * Starts the host's speaker. The modules in `preload` are imported first, so that a test can inject faults into the process.
+   */
   speaker(host: Pick<Host, 'name' | 'ns' | 'ip'>, args?: readonly string[], preload?: readonly string[], dist?: string): Program
 }
 
@@ -40,13 +45,13 @@ export function openPrograms(lifetime: Lifetime, home: string = makeHome()): Pro
     folder,
     write(name, text) {
       writeFileSync(join(home, name), text)
-      renameSync(join(home, name), join(folder, name)) // a program that reads meanwhile finds all of it
+      renameSync(join(home, name), join(folder, name)) // atomic, so no program reads half a file
     },
     controller: (host, args = [], dist = DIST) =>
       start({ name: 'controller', host, ...nodeProgram(join(dist, 'controller.mjs'), [...common, ...args]), env }, lifetime),
     speaker(host, args = [], preload = [], dist = DIST) {
-      const own = ['--node-name', host.name, '--ml-bindaddr', host.ip, '--ml-labels', SPEAKER_LABELS]
-      const { command, args: words } = nodeProgram(join(dist, 'speaker.mjs'), [...common, ...own, ...args])
+      const nodeArgs = ['--node-name', host.name, '--ml-bindaddr', host.ip, '--ml-labels', SPEAKER_LABELS]
+      const { command, args: words } = nodeProgram(join(dist, 'speaker.mjs'), [...common, ...nodeArgs, ...args])
       const imports = preload.flatMap((module) => ['--import', module])
       return start(
         { name: `speaker ${host.name}`, host, inside: OWN_SHARE, command, args: [...imports, ...words], env },

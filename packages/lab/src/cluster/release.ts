@@ -24,22 +24,22 @@ export const RELEASES = {
 /** The release that clusters run before this one. */
 export const RELEASED = RELEASES['0.13']
 export const OLDER_RELEASES: readonly string[] = Object.values(RELEASES).filter((commit) => commit !== RELEASED)
-/** They have `clarion backup`, but no late restore. */
+/** These releases have `clarion backup`, but a restore cannot move a Service that has another IP already. */
 export const RELEASES_WITHOUT_MOVES = [RELEASES['0.5'], RELEASES['0.6']]
-/** Its claims record no requests. */
+/** This release's AddressClaims lack the annotation that records what their Services have requested. */
 export const RELEASE_WITHOUT_REQUESTS = RELEASES['0.12']
 export const RELEASE_WITHOUT_GATEWAYS = RELEASES['0.4']
-/** Its configuration for FRR numbers the rules of the prefix list. */
+/** This release numbers the prefix-list rules in the configuration that it prints for FRR. */
 export const RELEASE_WITH_NUMBERED_RULES = RELEASES['0.12']
 export const RELEASE_WITHOUT_BGP = RELEASES['0.2']
 const ROOT = join(import.meta.dirname, '..', '..', '..', '..')
-const LONGEST = 600_000 // ms, with packages to fetch
+const BUILD_TIMEOUT_MS = 600_000 // includes fetching the packages
 
 export interface Release {
   readonly commit: string
-  /** Its files, as they were committed. */
+  /** The folder with the release's source tree. */
   readonly folder: string
-  /** Its bundles. */
+  /** The folder with its built bundles. */
   readonly dist: string
 }
 
@@ -50,13 +50,13 @@ const commitOf = (name: string): string | undefined => {
   return status === 0 ? stdout.trim() : undefined
 }
 
-/** Why it cannot be built here, in one sentence; undefined if it can. */
+/** Returns why this clone cannot build the release, or undefined if it can. */
 export const whyNoRelease = (name = RELEASED): string | undefined =>
   commitOf(name) === undefined
     ? `Commit ${name} is not in this clone (shallow, or an archive): \`git fetch --unshallow\` brings it.`
     : undefined
 
-/** Builds it once into the user's cache, keyed by the commit. Needs the network the first time. Throws with one sentence. */
+/** Builds a release into the user's cache, unless it is there already. The build needs the network, and throws on failure. */
 export function earlierRelease(progress: (line: string) => void, name = RELEASED): Release {
   const commit = commitOf(name)
   if (commit === undefined) throw new Error(whyNoRelease(name))
@@ -65,20 +65,20 @@ export function earlierRelease(progress: (line: string) => void, name = RELEASED
   if (existsSync(folder)) return release
   progress(`building release ${name} …`)
   const begun = performance.now()
-  const fresh = `${folder}.${process.pid}`
-  mkdirSync(fresh, { recursive: true })
+  const buildFolder = `${folder}.${process.pid}`
+  mkdirSync(buildFolder, { recursive: true })
   try {
-    run('sh', ['-c', 'git -C "$1" archive "$2" | tar -x -C "$3"', 'sh', ROOT, commit, fresh])
-    npm(fresh, ['run', '-s', 'build'])
-    if (!existsSync(folder)) renameSync(fresh, folder) // another run may have been faster
+    run('sh', ['-c', 'git -C "$1" archive "$2" | tar -x -C "$3"', 'sh', ROOT, commit, buildFolder])
+    npm(buildFolder, ['run', '-s', 'build'])
+    if (!existsSync(folder)) renameSync(buildFolder, folder) // another run may have been faster
   } finally {
-    rmSync(fresh, { recursive: true, force: true })
+    rmSync(buildFolder, { recursive: true, force: true })
   }
   progress(`built release ${name} in ${Math.round((performance.now() - begun) / 1_000)} s`)
   return release
 }
 
-/** Its image as an archive, made by its own scripts. */
+/** Returns the path of a release's image archive. The release's own scripts build it on first use. */
 export function imageOf({ folder, dist }: Release): string {
   const archive = join(dist, 'image.tar')
   if (!existsSync(archive)) npm(folder, ['run', '-s', 'image', '--', '--archive', archive])
@@ -86,14 +86,14 @@ export function imageOf({ folder, dist }: Release): string {
 }
 
 function npm(cwd: string, args: readonly string[]): void {
-  const { status, stderr } = spawnSync('npm', args, { cwd, encoding: 'utf8', timeout: LONGEST })
+  const { status, stderr } = spawnSync('npm', args, { cwd, encoding: 'utf8', timeout: BUILD_TIMEOUT_MS })
   if (status !== 0) throw new Error(`npm ${args.join(' ')} in ${cwd} failed: ${stderr.trim().split('\n').at(-1)}`)
 }
 
 // Tests skip a release that is missing, so `.ci/run` starts this file to fail instead. A shallow clone first fetches its history.
 if (import.meta.main) {
   if (whyNoRelease(RELEASES['0.1']) !== undefined)
-    spawnSync('git', ['-C', ROOT, 'fetch', '--unshallow'], { stdio: 'inherit', timeout: LONGEST })
+    spawnSync('git', ['-C', ROOT, 'fetch', '--unshallow'], { stdio: 'inherit', timeout: BUILD_TIMEOUT_MS })
   const reasons = Object.values(RELEASES).flatMap((commit) => whyNoRelease(commit) ?? [])
   for (const reason of reasons) console.error(reason)
   process.exitCode = reasons.length === 0 ? 0 : 1

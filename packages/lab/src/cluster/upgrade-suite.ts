@@ -15,7 +15,7 @@ import { type LanCluster, openLanCluster } from './lan-cluster.ts'
 import { DIST } from './programs.ts'
 import { earlierRelease, whyNoRelease } from './release.ts'
 
-/** The winner of a tie announces again at once. Its regular repetition would come after 1.1 s. */
+/** If two nodes take an IP at once, the winner must announce it again within this time, before its regular repeat at 1.1 s. */
 const CORRECTED_WITHIN_MS = 500
 
 export function upgradeSuite(release: string): void {
@@ -23,7 +23,7 @@ export function upgradeSuite(release: string): void {
   describe(`from ${release} to this release and back`, { skip, timeout: 240_000 }, () => testUpgrade(release))
 }
 
-/** Kubernetes waits this long after a speaker of the release is ready, before it stops the next one. */
+/** Reads `minReadySeconds` of a build's DaemonSet, which is the pause between two nodes of a rolling update. */
 function minReadyMsOf(dist: string): number {
   const manifest = parseAllDocuments(readFileSync(join(dist, '..', 'manifests', 'clarion.yaml'), 'utf8'))
   const speakers = manifest.find((object) => object.get('kind') === 'DaemonSet')
@@ -63,7 +63,7 @@ function testUpgrade(release: string): void {
   })
   test('and back', async () => assertMovedAlone(await rollOut('roll back', earlier)))
 
-  // A new speaker still listens when the next one stops, so it and a worse candidate may take the address at the same moment.
+  // A new speaker first listens before it takes IPs. If the next node stops during that time, two nodes may take the IP at once.
   test('without a wait between the nodes nothing is lost, and a tie is corrected', async () => {
     const cost = await rollOut('upgrade without a wait', DIST, { minReadyMs: 0 })
     assertAnsweredAlone(cost)

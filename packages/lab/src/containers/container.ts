@@ -13,9 +13,9 @@ import { defaultSeccomp } from './seccomp.ts'
 import type { UnpackedImage } from './unpack-image.ts'
 
 export interface ContainerOptions {
-  /** One container of a name at a time. */
+  /** The name must be unique among the running containers. */
   readonly name: string
-  /** The process whose network it uses. */
+  /** The host whose network namespace the container joins. */
   readonly host: Pick<Host, 'ns'>
   readonly image: UnpackedImage
   /** As in a pod: `[/speaker, --port=…]`. */
@@ -25,16 +25,18 @@ export interface ContainerOptions {
   readonly user?: { readonly uid: number; readonly gid: number }
   /** `capabilities.add`, after `drop: [ALL]`. */
   readonly capabilities: readonly string[]
-  /** The one writable folder, on this machine and inside. */
+  /** The only writable mount: `source` on this machine, and `destination` in the container. */
   readonly folder: { readonly source: string; readonly destination: string }
 }
 
 export interface Container extends Program {
-  /** The pid of the program itself on this machine; `pid` is runc's, which forwards signals. Known after its first line. */
+  /**
+   * Returns the pid of the containerized program, once that has written a line. `pid` belongs to runc, which forwards signals.
+   */
   inside(): number
 }
 
-/** States of all lab containers of this machine lie here, so that a later run finds those of a killed one. */
+/** runc's state folder. All runs share it, so that a later run finds the containers of a killed one. */
 const STATES = join(tmpdir(), 'clarion-lab-containers')
 const runc = (...args: readonly string[]) => ['--root', STATES, ...args]
 const remove = (id: string) => succeeds('runc', runc('delete', '--force', id))
@@ -46,7 +48,7 @@ export function whyNoContainers(): string | undefined {
   return findPrivileges().kind === 'root' ? undefined : 'Containers need root: a user namespace of our own has one user only.'
 }
 
-/** Removes containers of former runs; call it before a LAN is built, because a namespace in use stays. */
+/** Removes the containers of dead runs. Call it before building a LAN, whose clean-up skips namespaces that have processes. */
 export function removeContainersLeftBy(prefix: string): void {
   mkdirSync(STATES, { recursive: true, mode: 0o700 })
   const ours = new RegExp(`^${prefix}-(\\d+)-`)
@@ -56,7 +58,7 @@ export function removeContainersLeftBy(prefix: string): void {
   }
 }
 
-/** Starts one in the foreground; it is gone at the end of the lifetime. */
+/** Starts a container with runc in the foreground. It is removed when the lifetime ends. */
 export function startContainer(prefix: string, options: ContainerOptions, lifetime: Lifetime): Container {
   const id = namespaceName(prefix, options.name)
   const bundle = mkdtempSync(join(tmpdir(), 'clarion-lab-bundle-'))
@@ -94,7 +96,7 @@ function configOf({ host, image, command, env, user, capabilities, folder }: Con
       env: [...image.env, ...Object.entries(env ?? {}).map(([name, value]) => `${name}=${value}`)],
       user: user ?? image.user,
       noNewPrivileges: true,
-      // Root needs all three; another user has none of them after exec, whatever stands here.
+      // Root needs a capability in all three sets. Any other user loses them at exec, whatever is set here.
       capabilities: { bounding: capabilities, effective: capabilities, permitted: capabilities },
     },
     mounts: [

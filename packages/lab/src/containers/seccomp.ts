@@ -1,10 +1,10 @@
-/** The system calls of a container by default: the profile that podman, buildah and CRI-O share. */
+/** The default seccomp profile for containers, which podman, buildah and CRI-O share. */
 import { existsSync, readFileSync } from 'node:fs'
 import { ensure } from '../machine/requirements.ts'
 
 const PROFILE = '/usr/share/containers/seccomp.json'
 
-/** The format of that file: a rule applies by capability and architecture. */
+/** The format of seccomp.json. `includes` and `excludes` limit a rule to certain capabilities and architectures. */
 export interface SeccompProfile {
   readonly defaultAction: string
   readonly defaultErrnoRet?: number

@@ -1,4 +1,4 @@
-/** An OCI archive as a folder, with its configuration. Unpacked by the system's tar, which is independent of our writer. */
+/** Unpacks an OCI image archive. It uses the system's tar, so that a bug in our own archive writer cannot hide. */
 import { mkdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { run } from '../machine/run.ts'
@@ -14,7 +14,7 @@ interface Manifest {
   readonly layers: readonly { readonly digest: string }[]
 }
 
-/** `folder` is created; it gets the archive's own files and the root filesystem. */
+/** Extracts the archive into `folder`, and its layers into `folder/rootfs`. */
 export function unpackImage(archive: string, folder: string): UnpackedImage {
   const rootfs = join(folder, 'rootfs')
   mkdirSync(rootfs, { recursive: true })

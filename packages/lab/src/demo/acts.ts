@@ -1,4 +1,6 @@
-/** The story, act by act. Results that a later act needs are returned as values. */
+/**
+ * The steps (acts) of the layer 2 demo. Each prints what happens, and returns what later acts need. play.ts runs them in order.
+ */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { electionOrder } from '../cluster/election.ts'
 import { clusterManifests, HTTP_PORT, UDP_PORT, VOICE, WEB } from '../cluster/manifests.ts'
@@ -11,20 +13,22 @@ import { type DemoStage, type LanMachine, RETURN_AFTER, type StageWatch, type Vo
 import type { Story } from './story.ts'
 import { duration, micros, thousands } from './table.ts'
 
+/** The client sends so many packets a second during a failover. */
 export const RATE = 500
-/** Milliseconds: the slowest takeover and the slowest return that the story accepts. */
-const MAX_TAKEOVER = 30_000
-const MAX_RETURN = 40_000
-const ASKED = 300
+/** The demo fails if a takeover or a failback takes longer. */
+const MAX_TAKEOVER_MS = 30_000
+const MAX_FAILBACK_MS = 40_000
+const ARP_REQUESTS = 300
 
-export interface Given {
+/** The IPs of the demo's two Services, shop/web and shop/voice. */
+export interface AssignedIps {
   readonly web: string
-  /** Its IPv6 address, where the stage has any. */
+  /** The IPv6 address of shop/web, if the stage has IPv6. */
   readonly web6: string | undefined
   readonly voice: string
 }
 
-export interface Ring {
+export interface RunningSpeakers {
   readonly watch: StageWatch
   readonly voices: ReadonlyMap<string, Voice>
 }
@@ -41,13 +45,13 @@ const machineOf = (stage: DemoStage, mac: string): LanMachine => {
   return found
 }
 
-const voiceOf = (ring: Ring, node: LanMachine): Voice => {
-  const voice = ring.voices.get(node.name)
+const logOf = (speakers: RunningSpeakers, node: LanMachine): Voice => {
+  const voice = speakers.voices.get(node.name)
   if (voice === undefined) throw new Error(`nobody speaks for ${node.name}`)
   return voice
 }
 
-const listed = (items: readonly string[]) =>
+const joinWithAnd = (items: readonly string[]) =>
   items.length < 2 ? items.join('') : `${items.slice(0, -1).join(', ')} and ${items.at(-1)}`
 
 export const aLanAppears = (stage: DemoStage, story: Story): Promise<void> =>
@@ -60,49 +64,54 @@ export const aLanAppears = (stage: DemoStage, story: Story): Promise<void> =>
     () => ({ simulated: stage.simulated, nodes: stage.nodes.map(({ name, ip, mac }) => ({ name, ip, mac })) }),
   )
 
-export const addressesAreGiven = (stage: DemoStage, story: Story, secret: string): Promise<Given> =>
+export const addressesAreGiven = (stage: DemoStage, story: Story, secret: string): Promise<AssignedIps> =>
   story.act(
     'Two Services wait for an address',
     async (say) => {
       const pools = [stage.pool, ...(stage.pool6 === undefined ? [] : [stage.pool6])]
       const files = clusterManifests({ nodes: stage.nodes, addresses: pools, secret, isDualStack: pools.length > 1 })
-      say(`The cluster is a folder: ${listed([...files.keys()])} in ${stage.writeCluster(files)}.`)
+      say(`The cluster is a folder: ${joinWithAnd([...files.keys()])} in ${stage.writeCluster(files)}.`)
       const controller = await stage.startController()
-      say(`The controller has loaded the pool “${listed(await poolsLoaded(controller))}”: ${listed(pools)}.`)
+      say(`The controller has loaded the pool “${joinWithAnd(await poolsLoaded(controller))}”: ${joinWithAnd(pools)}.`)
       const [web, voice] = await Promise.all([allocatedAddress(controller, WEB), allocatedAddress(controller, VOICE)])
-      say(`${WEB} gets ${listed([web.ip, ...web.others])}, ${VOICE} gets ${voice.ip}.`)
+      say(`${WEB} gets ${joinWithAnd([web.ip, ...web.others])}, ${VOICE} gets ${voice.ip}.`)
       return { web: web.ip, web6: web.others[0], voice: voice.ip }
     },
     (given) => given,
   )
 
-export const speakersMeet = (stage: DemoStage, story: Story, { web, voice }: Given): Promise<Ring> =>
+export const speakersMeet = (stage: DemoStage, story: Story, { web, voice }: AssignedIps): Promise<RunningSpeakers> =>
   story.act(
     'A speaker on every node',
     async (say) => {
       const watch = await stage.watch([web, voice])
       const started = await Promise.all(stage.nodes.map(async (node) => [node.name, await stage.startSpeaker(node)] as const))
       await Promise.all(started.map(([, speaker]) => knows(speaker, started.length)))
-      say(`${listed(started.map(([name]) => name))} have found each other by encrypted gossip.`)
+      say(`${joinWithAnd(started.map(([name]) => name))} have found each other by encrypted gossip.`)
       return { watch, voices: new Map(started) }
     },
     ({ voices }) => ({ members: [...voices.keys()] }),
   )
 
-export const anOwnerIsElected = (stage: DemoStage, story: Story, ring: Ring, { web, voice }: Given): Promise<OwnerResult> =>
+export const anOwnerIsElected = (
+  stage: DemoStage,
+  story: Story,
+  speakers: RunningSpeakers,
+  { web, voice }: AssignedIps,
+): Promise<OwnerResult> =>
   story.act(
     'Who answers?',
     async (say) => {
       const ownerOf = async (ip: string) => {
         const [first] = electionOrder(stage, ip)
         const isFirst = (claim: Claim) => claim.ip === ip && claim.mac === first?.mac
-        await ring.watch.waitFor(isFirst, `${first?.name} to answer for ${ip}`, MAX_TAKEOVER)
-        return machineOf(stage, await settledOwner(ring.watch, ip, stage.now(), MAX_TAKEOVER, 500))
+        await speakers.watch.waitFor(isFirst, `${first?.name} to answer for ${ip}`, MAX_TAKEOVER_MS)
+        return machineOf(stage, await settledOwner(speakers.watch, ip, stage.now(), MAX_TAKEOVER_MS, 500))
       }
       const [owner, other] = await Promise.all([ownerOf(web), ownerOf(voice)])
-      const { because } = await announced(voiceOf(ring, owner), web, 0)
+      const { because } = await announced(logOf(speakers, owner), web, 0)
       const order = electionOrder(stage, web).map(({ name }) => name)
-      say(`Every speaker ranks the nodes for ${web} by the same hash: ${listed(order)}.`)
+      say(`Every speaker ranks the nodes for ${web} by the same hash: ${joinWithAnd(order)}.`)
       if (because === 'BetterCandidate') say(`Another node was ready first, and ${owner.name} took the address from it.`)
       say(`${owner.name} answers for ${web}, ${other.name} for ${voice}.`)
       return { owner, because, others: order.filter((name) => name !== owner.name).map((node) => ({ node, why: 'NotOwner' })) }
@@ -118,21 +127,22 @@ export interface AskResult {
 export const aClientAsks = (
   stage: DemoStage,
   story: Story,
-  ring: Ring,
-  { web, web6 }: Given,
+  speakers: RunningSpeakers,
+  { web, web6 }: AssignedIps,
   { owner }: OwnerResult,
 ): Promise<AskResult> =>
   story.act(
     'A client asks',
     async (say) => {
       const answer = ({ ip, mac, micros: time }: Claim) => ip === web && mac === owner.mac && time !== undefined
-      const first = await ring.watch.waitFor(answer, `${owner.name} to answer for ${web}`, 5_000)
+      const first = await speakers.watch.waitFor(answer, `${owner.name} to answer for ${web}`, 5_000)
       say(`Who has ${web}? “${web} is at ${first.mac}”, says ${owner.name} after ${micros(first.micros ?? 0)}.`)
       const kernel = stage.nodes.find((node) => node !== owner) ?? owner
-      const times = await stage.compareAnswerTimes(web, kernel.ip, ASKED)
-      if (times.vip.unanswered > ASKED / 10) throw new Error(`${times.vip.unanswered} of ${ASKED} questions went unanswered`)
+      const times = await stage.compareAnswerTimes(web, kernel.ip, ARP_REQUESTS)
+      if (times.vip.unanswered > ARP_REQUESTS / 10)
+        throw new Error(`${times.vip.unanswered} of ${ARP_REQUESTS} questions went unanswered`)
       say(
-        `The median of ${ASKED} ARP replies is ${medianOf(times.vip)}. For comparison, the kernel of ${kernel.name}: ${medianOf(times.kernel)}.`,
+        `The median of ${ARP_REQUESTS} ARP replies is ${medianOf(times.vip)}. For comparison, the kernel of ${kernel.name}: ${medianOf(times.kernel)}.`,
       )
       for (const host of [web, ...(web6 === undefined ? [] : [`[${web6}]`])]) {
         const { status, body, micros: took } = await stage.get(`http://${host}:${HTTP_PORT}/`)
@@ -148,7 +158,7 @@ const medianOf = ({ micros: series }: AnswerTimes) => (series === undefined ? 'n
 
 export interface FailoverResult {
   readonly successor: LanMachine
-  /** Milliseconds from the pull of the cable. */
+  /** When each other node noticed the loss. These times and `firstFrame` are milliseconds since the cable was pulled. */
   readonly noticed: readonly { readonly node: string; readonly ms: number }[]
   readonly firstFrame: number
   readonly meter: MeterResult
@@ -159,8 +169,8 @@ export interface FailoverResult {
 export const theCableIsPulled = (
   stage: DemoStage,
   story: Story,
-  ring: Ring,
-  { web, web6 }: Given,
+  speakers: RunningSpeakers,
+  { web, web6 }: AssignedIps,
   { owner }: OwnerResult,
 ): Promise<FailoverResult> =>
   story.act(
@@ -170,36 +180,36 @@ export const theCableIsPulled = (
       const meter6 = web6 === undefined ? undefined : await stage.meter(web6, UDP_PORT, RATE)
       await sleep(1_000)
       const others = stage.nodes.filter((node) => node !== owner)
-      const marks = new Map(others.map((node) => [node.name, voiceOf(ring, node).mark()]))
+      const marks = new Map(others.map((node) => [node.name, logOf(speakers, node).mark()]))
       say(
-        `The client sends ${RATE} packets a second to ${listed([web, ...(web6 === undefined ? [] : [web6])])}, and ${owner.name} echoes them.`,
+        `The client sends ${RATE} packets a second to ${joinWithAnd([web, ...(web6 === undefined ? [] : [web6])])}, and ${owner.name} echoes them.`,
       )
-      const pulled = stage.now()
+      const pulledAt = stage.now()
       stage.pullCable(owner)
       say(`The cable of ${owner.name} is out.`)
       const since = (node: LanMachine) => marks.get(node.name) ?? 0
       const noticing = others.map(async (node) => {
-        const ms = (await missed(voiceOf(ring, node), owner.name, since(node), MAX_TAKEOVER)) - pulled
+        const ms = (await missed(logOf(speakers, node), owner.name, since(node), MAX_TAKEOVER_MS)) - pulledAt
         say(`${node.name} misses ${owner.name} after ${duration(ms)}.`)
         return { node: node.name, ms }
       })
-      const taken = ring.watch.waitFor(
-        ({ ip, mac, at }) => ip === web && at > pulled && mac !== owner.mac,
+      const taken = speakers.watch.waitFor(
+        ({ ip, mac, at }) => ip === web && at > pulledAt && mac !== owner.mac,
         `somebody else to answer for ${web}`,
-        MAX_TAKEOVER,
+        MAX_TAKEOVER_MS,
       )
       const [frame, ...noticed] = await Promise.all([taken, ...noticing])
       const successor = machineOf(stage, frame.mac)
-      const { because } = await announced(voiceOf(ring, successor), web, since(successor))
+      const { because } = await announced(logOf(speakers, successor), web, since(successor))
       say(
-        `${successor.name} takes over (${because}): its first ARP frame is on the wire ${duration(frame.at - pulled)} after the pull.`,
+        `${successor.name} takes over (${because}): its first ARP frame is on the wire ${duration(frame.at - pulledAt)} after the pull.`,
       )
-      await Promise.all([meter, meter6].map((familyMeter) => familyMeter?.answeredBy(successor.name, MAX_TAKEOVER)))
+      await Promise.all([meter, meter6].map((familyMeter) => familyMeter?.answeredBy(successor.name, MAX_TAKEOVER_MS)))
       await sleep(1_000)
       const [result, result6] = await Promise.all([meter.stop(), meter6?.stop()])
       say(`${lossIn(result)}.`)
       if (result6 !== undefined) say(`By IPv6: ${lossIn(result6)}.`)
-      return { successor, noticed, firstFrame: frame.at - pulled, meter: result, meter6: result6 }
+      return { successor, noticed, firstFrame: frame.at - pulledAt, meter: result, meter6: result6 }
     },
     ({ successor, noticed, firstFrame, meter, meter6 }) => ({
       ...{ successor: successor.name, noticed, firstFrame, ...lossOf(meter) },
@@ -212,8 +222,8 @@ const lossIn = ({ lost, sent, longestGap }: MeterResult) =>
 
 export const lossOf = ({ sent, lost, longestGap }: MeterResult) => ({ sent, lost, longestGapMs: longestGap.ms })
 
-export interface Return {
-  /** Milliseconds from plugging in to its first ARP frame. */
+export interface FailbackResult {
+  /** Milliseconds from plugging in the cable to the former owner's first ARP frame. */
   readonly firstFrame: number
   /** Milliseconds during which two nodes answered. */
   readonly both: number
@@ -223,28 +233,28 @@ export interface Return {
 export const theCableIsBack = (
   stage: DemoStage,
   story: Story,
-  ring: Ring,
-  { web }: Given,
+  speakers: RunningSpeakers,
+  { web }: AssignedIps,
   { owner }: OwnerResult,
   { successor }: FailoverResult,
-): Promise<Return> =>
+): Promise<FailbackResult> =>
   story.act(
     `${owner.name} has its cable back`,
     async (say) => {
       const meter = await stage.meter(web, UDP_PORT, RATE)
       await sleep(500)
-      const plugged = stage.now()
+      const pluggedAt = stage.now()
       stage.plugCable(owner)
-      const returned = ({ ip, mac, at }: Claim) => ip === web && at > plugged && mac === owner.mac
-      const frame = await ring.watch.waitFor(returned, `${owner.name} to answer again`, MAX_RETURN)
+      const returned = ({ ip, mac, at }: Claim) => ip === web && at > pluggedAt && mac === owner.mac
+      const frame = await speakers.watch.waitFor(returned, `${owner.name} to answer again`, MAX_FAILBACK_MS)
       say(
-        `${owner.name} answers for ${web} again after ${duration(frame.at - plugged)}. Failback waits ${RETURN_AFTER} s here (by default 90 s).`,
+        `${owner.name} answers for ${web} again after ${duration(frame.at - pluggedAt)}. Failback waits ${RETURN_AFTER} s here (by default 90 s).`,
       )
-      const last = machineOf(stage, await settledOwner(ring.watch, web, frame.at, MAX_RETURN))
+      const last = machineOf(stage, await settledOwner(speakers.watch, web, frame.at, MAX_FAILBACK_MS))
       const result = await meter.stop()
       if (last !== owner) throw new Error(`${last.name} kept ${web}, though every election names ${owner.name}`)
       const both = oneAtATime(
-        ring.watch.records().filter((r) => r.at > plugged),
+        speakers.watch.records().filter((r) => r.at > pluggedAt),
         web,
       )
       say(
@@ -253,7 +263,7 @@ export const theCableIsBack = (
           : `${successor.name} also answered for ${duration(both)}, and then stopped.`,
       )
       say(`${thousands(result.lost)} of ${thousands(result.sent)} packets are lost during the failback.`)
-      return { firstFrame: frame.at - plugged, both, meter: result }
+      return { firstFrame: frame.at - pluggedAt, both, meter: result }
     },
     ({ firstFrame, both, meter }) => ({ firstFrame, both, ...lossOf(meter) }),
   )

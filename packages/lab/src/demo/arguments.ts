@@ -4,10 +4,10 @@ export interface DemoArguments {
   readonly nodes: number
   readonly keep: boolean
   readonly json: boolean
-  /** Played in memory even if namespaces are available. */
+  /** Whether to run in memory even if network namespaces are available. */
   readonly simulated: boolean
   readonly bgp: boolean
-  /** The options for `clarion ui`, if the demo has the page. */
+  /** The options to pass to `clarion ui`, or undefined without `--ui`. */
   readonly ui: readonly string[] | undefined
 }
 
@@ -33,9 +33,9 @@ the nodes answers for it, its cable is pulled, another node takes over.
               --no-open and --port N are those of clarion ui
   --help      this text`
 
-const refuse = (sentence: string) => ({ print: `${sentence} See --help.`, code: 2 }) as const
+const refuse = (message: string) => ({ print: `${message} See --help.`, code: 2 }) as const
 
-/** `argv` without the program's own name. */
+/** Parses the demo's options. `argv` excludes the program's name, and `command` names the program in the help. */
 export function demoArguments(argv: readonly string[], command = 'npm run demo --'): ParsedArguments {
   const options = {
     nodes: { type: 'string', default: String(DEFAULT_NODES) },

@@ -1,4 +1,4 @@
-/** The promises of the story, checked with the records of the watcher. */
+/** Checks in the recorded ARP frames that one node at a time answers for an IP. */
 import { type ArpRecord, conflicts, SILENCE_MS } from '../judges/history.ts'
 import type { StageWatch } from './stage.ts'
 
@@ -9,28 +9,28 @@ const MAX_CONFLICT_MS = 2_000
 export const longestConflict = (records: readonly ArpRecord[], ip: string): number =>
   Math.max(0, ...conflicts(records, ip).map(({ from, until }) => until - from))
 
-/** Throws if two answered for too long. */
+/** Returns the longest time in which two nodes answered, and throws if that exceeds MAX_CONFLICT_MS. */
 export function oneAtATime(records: readonly ArpRecord[], ip: string): number {
   const ms = longestConflict(records, ip)
   if (ms > MAX_CONFLICT_MS) throw new Error(`two nodes answered for ${ip} at the same time for ${Math.round(ms)} ms`)
   return ms
 }
 
-/** Resolves with the MAC of the only machine that was heard for the address for `calm` milliseconds, after `since`. */
+/** Waits until one machine alone has answered for the IP for `calmMs`, counted from `since`, and returns its MAC. */
 export async function settledOwner(
   watch: StageWatch,
   ip: string,
   since: number,
   within: number,
-  calm = SILENCE_MS,
+  calmMs = SILENCE_MS,
 ): Promise<string> {
   const claim = await watch.waitFor(
     ({ at, mac, ip: heard }) => {
-      if (heard !== ip || at < since + calm) return false
-      const last = watch.records().filter((r) => r.ip === ip && r.at > at - calm && r.at <= at)
+      if (heard !== ip || at < since + calmMs) return false
+      const last = watch.records().filter((r) => r.ip === ip && r.at > at - calmMs && r.at <= at)
       return last.every((r) => r.mac === mac)
     },
-    `one node alone to answer for ${ip} for ${calm} ms`,
+    `one node alone to answer for ${ip} for ${calmMs} ms`,
     within,
   )
   return claim.mac

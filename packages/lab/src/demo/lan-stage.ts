@@ -1,4 +1,4 @@
-/** The stage of namespaces: real kernels, real sockets, the bundled programs as processes. */
+/** Runs the demo in network namespaces, with real sockets and the bundled programs. */
 
 import { HTTP_PORT, UDP_PORT } from '../cluster/manifests.ts'
 import { openPrograms } from '../cluster/programs.ts'
@@ -35,7 +35,7 @@ export function openLanStage(nodes: number, privileges: Privileges, lifetime: Li
       if (sharedHome !== undefined) programs.write('teams.yaml', TEAMS)
       return programs.folder
     },
-    // It needs no network of its own: the switch's namespace has none.
+    // The controller only uses the folder, so it runs in the switch's namespace, which has no address on the LAN.
     startController: async () => programs.controller({ ns: lan.switchNs }).log,
     async startSpeaker(node) {
       const host = hostOf(node)
@@ -44,7 +44,7 @@ export function openLanStage(nodes: number, privileges: Privileges, lifetime: Li
       return programs.speaker(host, [`--failover-return-after=${RETURN_AFTER}`]).log
     },
     watch: (addresses) => watchArp(lan.watcher, addresses, ASK_EVERY_MS, lifetime),
-    // From the client, so that its requests and the watcher's do not mix.
+    // The client sends these requests, so that their answers do not mix with the watcher's.
     compareAnswerTimes: (vip, kernel, count) => compareAnswerTimes(lan.client, { vip, kernel, count, pause: 2 }, lifetime),
     get: (url) => getHttp(lan.client, url, lifetime),
     meter: (address, port, rate) => startMeter(lan.client, { address, port, rate }, lifetime),

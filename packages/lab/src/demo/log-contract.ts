@@ -1,37 +1,40 @@
-/** The log lines that the story waits for, and their values. */
+/** The log lines that the demo waits for. If you change one of these messages in a program, change it here too. */
 import type { LogLine } from '../machine/log-lines.ts'
 import type { Voice } from './stage.ts'
 
 type Wanted = (line: LogLine) => boolean
 
-const is =
+const hasMessage =
   (...messages: readonly string[]) =>
   ({ fields }: LogLine) =>
     messages.some((msg) => msg === fields.msg)
 
 const texts = (value: unknown): readonly string[] => (Array.isArray(value) ? value.filter((v) => typeof v === 'string') : [])
 
-const both =
+const allOf =
   (...all: readonly Wanted[]): Wanted =>
   (line) =>
     all.every((wanted) => wanted(line))
 
-/** Milliseconds; the programs have this long for steps that should take less than a second. */
-const PATIENCE = 15_000
+/** The timeout for steps that normally take less than a second. */
+const LOG_TIMEOUT_MS = 15_000
 
-/** Names of the accepted pools. */
+/** Waits until the controller has loaded its configuration, and returns the names of the pools. */
 export async function poolsLoaded(controller: Voice): Promise<readonly string[]> {
-  const line = await controller.waitFor(is('config loaded'), { what: 'its configuration to be loaded', within: PATIENCE })
+  const line = await controller.waitFor(hasMessage('config loaded'), {
+    what: 'its configuration to be loaded',
+    within: LOG_TIMEOUT_MS,
+  })
   return texts(line.fields.pools)
 }
 
-/** The addresses of a Service, the first one apart, and its pool. */
+/** Waits until the controller has assigned a Service's IPs. `others` has those after the first. */
 export async function allocatedAddress(
   controller: Voice,
   service: string,
 ): Promise<{ readonly ip: string; readonly others: readonly string[]; readonly pool: string }> {
-  const given = both(is('ip allocated'), ({ fields }) => fields.service === service)
-  const { fields } = await controller.waitFor(given, { what: `an address for ${service}`, within: PATIENCE })
+  const isAllocation = allOf(hasMessage('ip allocated'), ({ fields }) => fields.service === service)
+  const { fields } = await controller.waitFor(isAllocation, { what: `an address for ${service}`, within: LOG_TIMEOUT_MS })
   const [ip, ...others] = texts(fields.ips)
   if (ip === undefined) throw new Error(`“ip allocated” names no address for ${service}`)
   return { ip, others, pool: String(fields.pool) }
@@ -40,10 +43,10 @@ export async function allocatedAddress(
 /** Resolves when the speaker has this many members. */
 export const knows = (speaker: Voice, members: number): Promise<LogLine> =>
   speaker.waitFor(
-    both(is('joined', 'member joined'), ({ fields }) => texts(fields.members).length === members),
+    allOf(hasMessage('joined', 'member joined'), ({ fields }) => texts(fields.members).length === members),
     {
       what: `a ring of ${members}`,
-      within: PATIENCE,
+      within: LOG_TIMEOUT_MS,
     },
   )
 
@@ -51,19 +54,19 @@ export interface AnnouncedLine {
   /** The time of the line, in milliseconds since the epoch. */
   readonly at: number
   readonly because: string
-  /** Why each of the others does not answer, if the log has it. */
+  /** Why each other node does not answer, if the line says so. */
   readonly others: readonly { readonly node: string; readonly why: string }[]
 }
 
-/** The speaker logs that it answers for the address. */
+/** Waits until the speaker logs that it announces the IP. `since` is a mark in its log. */
 export async function announced(speaker: Voice, ip: string, since: number): Promise<AnnouncedLine> {
-  const wanted = both(is('announcing', 'took over'), ({ fields }) => fields.ip === ip)
-  const { at, fields } = await speaker.waitFor(wanted, { what: `it to announce ${ip}`, within: PATIENCE, since })
+  const wanted = allOf(hasMessage('announcing', 'took over'), ({ fields }) => fields.ip === ip)
+  const { at, fields } = await speaker.waitFor(wanted, { what: `it to announce ${ip}`, within: LOG_TIMEOUT_MS, since })
   const others = Array.isArray(fields.others) ? fields.others.filter(isOther) : []
   return { at, because: String(fields.because ?? ''), others }
 }
 
-/** The speaker hears no heartbeats of a member any more. */
+/** Waits until the speaker logs a member as lost, and returns the time of that line. */
 export async function missed(speaker: Voice, member: string, since: number, within: number): Promise<number> {
   const wanted = ({ fields }: LogLine) => fields.verdict === 'lost' && fields.member === member
   return (await speaker.waitFor(wanted, { what: `it to miss ${member}`, within, since })).at

@@ -13,7 +13,7 @@ import type { DemoStage } from './stage.ts'
 const HOME = 'CLARION_DEMO_HOME'
 const END_WITH_PARENT = ['--pdeathsig', 'TERM', '--']
 
-/** Only the second process gets a folder. */
+/** Returns the shared folder in the second process, and undefined in the first. */
 export const findSharedHome = (): string | undefined => process.env[HOME]
 
 /** Resolves with the exit code of the demo. */
@@ -43,7 +43,7 @@ export async function playBesidePage(uiArgs: readonly string[], privileges: Priv
 
 const COMMANDS = 'Type `pull n1` to pull a cable, `plug n1` to plug it in, `quit` to end.'
 
-/** Resolves at `quit`. The end of the input does not end the demo, which may run in the background. */
+/** Reads commands from stdin until `quit`. The end of stdin does not stop the demo, because it may run in the background. */
 export function takeCommands(stage: DemoStage): Promise<void> {
   console.log(`\nThe LAN and the page stay up. The client: ${stage.wayIn}\n${COMMANDS}`)
   return new Promise((resolve) => {

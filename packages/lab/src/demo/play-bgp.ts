@@ -11,7 +11,7 @@ import { duration, type Row, thousands } from './table.ts'
 
 const BFD_MS = 100
 
-/** Rejects if a promise of the story is broken. */
+/** Runs the BGP demo. It rejects if the router does not spread the traffic, or if the drain loses a packet. */
 export async function playBgp(cluster: BgpCluster, story: Story, conditions: string): Promise<void> {
   const { nodes } = cluster.lan
   const [n1, n2] = [cluster.lan.node('n1'), cluster.lan.node('n2')]

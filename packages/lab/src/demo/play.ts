@@ -1,4 +1,4 @@
-/** The whole story on a stage, with its closing table. */
+/** Runs the acts of the layer 2 demo in order, and prints the closing table. */
 
 import type { AnswerTimes } from '../instruments/instruments.ts'
 import {
@@ -16,22 +16,22 @@ import type { DemoStage } from './stage.ts'
 import type { Story } from './story.ts'
 import { duration, micros, type Row, thousands } from './table.ts'
 
-/** Rejects if a promise of the story is broken. `conditions` stand beside the figures. */
+/** Rejects if an act fails its check. `conditions` describes the machine, and is printed with the figures. */
 export async function play(stage: DemoStage, story: Story, secret: string, conditions: string): Promise<void> {
   await aLanAppears(stage, story)
-  const given = await addressesAreGiven(stage, story, secret)
-  const ring = await speakersMeet(stage, story, given)
-  const owned = await anOwnerIsElected(stage, story, ring, given)
-  const asked = await aClientAsks(stage, story, ring, given, owned)
-  const failover = await theCableIsPulled(stage, story, ring, given, owned)
-  const back = await theCableIsBack(stage, story, ring, given, owned, failover)
+  const ips = await addressesAreGiven(stage, story, secret)
+  const speakers = await speakersMeet(stage, story, ips)
+  const election = await anOwnerIsElected(stage, story, speakers, ips)
+  const arp = await aClientAsks(stage, story, speakers, ips, election)
+  const failover = await theCableIsPulled(stage, story, speakers, ips, election)
+  const back = await theCableIsBack(stage, story, speakers, ips, election, failover)
 
   const first = failover.noticed.toSorted((a, b) => a.ms - b.ms)[0]
   const figure = stage.simulated ? (text: string) => `${text} (simulated)` : (text: string) => text
   const rows: readonly Row[] = [
-    ['address', given.web, `shop/web, answered for by ${owned.owner.name}`],
-    ...(given.web6 === undefined ? [] : [['IPv6 address', given.web6, 'of the same Service and node']]),
-    ['ARP answer, p50 / p99', figure(times(asked.times.vip)), `the kernel on the same LAN: ${times(asked.times.kernel)}`],
+    ['address', ips.web, `shop/web, answered for by ${election.owner.name}`],
+    ...(ips.web6 === undefined ? [] : [['IPv6 address', ips.web6, 'of the same Service and node']]),
+    ['ARP answer, p50 / p99', figure(times(arp.times.vip)), `the kernel on the same LAN: ${times(arp.times.kernel)}`],
     [
       'cable out → noticed',
       figure(first === undefined ? 'by nobody' : duration(first.ms)),
@@ -49,9 +49,9 @@ export async function play(stage: DemoStage, story: Story, secret: string, condi
   const facts = {
     conditions,
     simulated: stage.simulated,
-    owner: owned.owner.name,
+    owner: election.owner.name,
     successor: failover.successor.name,
-    arp: asked.times,
+    arp: arp.times,
     takeoverMs: failover.firstFrame,
     ...lossOf(failover.meter),
     ...(failover.meter6 && { ipv6: lossOf(failover.meter6) }),

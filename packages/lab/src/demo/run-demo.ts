@@ -1,4 +1,4 @@
-/** The demo from its words to its exit code: arguments.ts has its options and acts.ts its story. */
+/** Chooses where and which demo runs, and turns its outcome into an exit code. arguments.ts has the options. */
 import { randomBytes } from 'node:crypto'
 import { cpus, loadavg, release } from 'node:os'
 import { BgpCluster } from '../bgp/bgp-cluster.ts'
@@ -17,7 +17,7 @@ import { openStory } from './story.ts'
 
 const complain = (line: string) => void process.stderr.write(`${line}\n`)
 
-/** `command`: the name of the command here. `build`: must leave the programs in place. */
+/** Returns the exit code. `command` names the program in the help, and `build` makes sure that the bundles exist. */
 export async function runDemo(command: string, build: () => Promise<void>): Promise<number> {
   const args = demoArguments(process.argv.slice(2), command)
   if ('print' in args) {
@@ -100,7 +100,7 @@ function stayUp(wayIn: string): Promise<never> {
   return new Promise(() => setInterval(() => {}, 60_000))
 }
 
-/** Facts that a reader needs for the figures. */
+/** Describes this machine and its load, so that a reader can judge the measured figures. */
 function conditions(): string {
   const load = loadavg()[0]?.toFixed(1)
   const meters = metersAreUrgent() ? 'meters at real-time priority' : 'meters at normal priority'

@@ -1,7 +1,7 @@
 /**
- * The stage without namespaces: the programs' rules on memory twins of LAN and gossip, in this one process. Virtual time keeps pace with
- * the real one, so that the story takes as long as on a LAN. It shows the protocols and the election, but not the cost of computing and of
- * a network. HTTP and UDP are imitated: the node in the client's ARP table serves, if its cable is in.
+ * Runs the demo without namespaces: the programs' real logic runs in this process, on a LAN and a gossip network in memory.
+ * Virtual time follows real time, so the demo takes as long as on a LAN. It shows the protocols and the election, but not the
+ * cost of computing or of a network. HTTP and UDP are imitated: the node in the client's ARP table serves, if its cable is in.
  */
 
 import type { AnswerTimes } from '../instruments/instruments.ts'
@@ -48,7 +48,7 @@ export function openSimulatedStage(count: number, lifetime: Lifetime): DemoStage
   }))
   const claims = (since: number): readonly Claim[] =>
     sim.client.heard.slice(since).map((heard) => ({ ...heard, at: begun + heard.at }))
-  /** The client's ARP table: the last claim of each address. */
+  /** Returns the node that last claimed the address by ARP, unless its cable is out. */
   const servedBy = (address: string): string | undefined => {
     const last = sim.client.heard.findLast(({ ip }) => ip === address)
     const node = last === undefined ? undefined : sim.nodeOf(last.mac)
@@ -61,7 +61,7 @@ export function openSimulatedStage(count: number, lifetime: Lifetime): DemoStage
     nodes,
     client: { name: 'client', ip: sim.client.ip, mac: sim.client.mac },
     pool: POOL,
-    pool6: undefined, // its client speaks ARP alone
+    pool6: undefined, // the simulated client has no NDP
     now,
     writeCluster(files) {
       for (const [name, text] of files) sim.folder.write(name, text)
@@ -103,7 +103,7 @@ export function openSimulatedStage(count: number, lifetime: Lifetime): DemoStage
       const times: AnswerTimes = { asked, unanswered: asked - answered }
       return {
         vip: micros.length === 0 ? times : { ...times, micros: summarize(micros) },
-        kernel: { asked, unanswered: asked }, // there is none
+        kernel: { asked, unanswered: asked }, // the simulation has no kernel to compare with
       }
     },
     async get(url) {
@@ -141,9 +141,9 @@ export function openSimulatedStage(count: number, lifetime: Lifetime): DemoStage
 }
 
 interface Pace {
-  /** Resolves with the result of `look`, called after every step. */
-  until<T>(what: string, within: number, look: () => T | undefined): Promise<T>
-  /** Only this moves the time meanwhile. */
+  /** Calls `find` after each step of the clock until it returns a value. Rejects after `within` virtual milliseconds. */
+  until<T>(what: string, within: number, find: () => T | undefined): Promise<T>
+  /** Pauses the regular steps while `run` advances the clock itself. */
   exclusively(run: () => Promise<void>): Promise<void>
   stop(): void
 }
@@ -159,7 +159,7 @@ function keepPace(sim: Simulation, begun: number): Pace {
   const step = async () => {
     const behind = performance.timeOrigin + performance.now() - begun - sim.clock.now()
     if (behind > 0) await sim.after(behind)
-    for (const look of [...waiting]) look()
+    for (const find of [...waiting]) find()
   }
   let isBusy = false
   const timer = setInterval(() => {
@@ -172,11 +172,11 @@ function keepPace(sim: Simulation, begun: number): Pace {
   return {
     exclusively,
     stop: () => clearInterval(timer),
-    until(what, within, look) {
+    until(what, within, find) {
       const until = sim.clock.now() + within
       return new Promise((resolve, reject) => {
         const tryOnce = () => {
-          const found = look()
+          const found = find()
           if (found === undefined && sim.clock.now() < until) return
           waiting.delete(tryOnce)
           if (found === undefined) reject(new Error(`waited ${within} ms for ${what}`))

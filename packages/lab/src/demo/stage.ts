@@ -1,11 +1,14 @@
-/** The interface between the acts and their stage. Acts know no namespaces and no processes, so another stage can replace them. */
+/**
+ * A stage is where the demo runs: in network namespaces (lan-stage.ts) or in memory (simulated.ts). The acts use only this
+ * interface.
+ */
 
 import type { AnswerTimes, HttpAnswer } from '../instruments/instruments.ts'
 import type { MeterResult } from '../instruments/meter-count.ts'
 import type { Claim } from '../judges/history.ts'
 import type { LogLine, Wait } from '../machine/log-lines.ts'
 
-/** In seconds; the default is 90, and a story is shorter: a node must be heard for so long before it takes its addresses back. */
+/** The speakers' `--failover-return-after` in seconds. The default of 90 would make the demo wait too long for the failback. */
 export const RETURN_AFTER = 3
 
 /** A machine of the LAN. */
@@ -15,11 +18,11 @@ export interface LanMachine {
   readonly mac: string
 }
 
-/** A program that writes its log as JSON lines. */
+/** The log of a running program, as JSON lines. */
 export interface Voice {
   /** The index of the next line. */
   mark(): number
-  /** The first matching line from the mark on, also an old one; rejects with the lines that came instead. */
+  /** Resolves with the first matching line, even if it was written earlier. On timeout the error quotes the last lines. */
   waitFor(wanted: (line: LogLine) => boolean, wait: Wait): Promise<LogLine>
 }
 
@@ -36,13 +39,13 @@ export interface StageMeter {
 export interface DemoStage {
   /** Figures of a simulated stage are marked as such. */
   readonly simulated: boolean
-  /** Its parts, in words. */
+  /** Completes the printed sentence "A switch, 3 nodes and a client, made of …". */
   readonly made: string
   readonly nodes: readonly LanMachine[]
   readonly client: LanMachine
-  /** Addresses that every node accepts and none answers for. */
+  /** The CIDR of the IPv4 pool. Every node accepts packets for it, but only a speaker answers ARP. */
   readonly pool: string
-  /** The same of IPv6; undefined: the stage has IPv4 alone. */
+  /** The CIDR of the IPv6 pool, or undefined if the stage has no IPv6. */
   readonly pool6: string | undefined
   /** Milliseconds since the epoch, the clock of every record. */
   now(): number
@@ -62,6 +65,6 @@ export interface DemoStage {
   meter(address: string, port: number, rate: number): Promise<StageMeter>
   pullCable(node: LanMachine): void
   plugCable(node: LanMachine): void
-  /** A command that takes a person to the client, while the stage is up. */
+  /** The command that opens a shell on the client. */
   readonly wayIn: string
 }

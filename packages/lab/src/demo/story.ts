@@ -1,25 +1,24 @@
 import pc from 'picocolors'
 import { type Row, table } from './table.ts'
 
-/** Values of an act for programs; the lines are for people. */
+/** The results of an act, as `--json` prints them. */
 export type ActFacts = Readonly<Record<string, unknown>>
 export type Say = (line: string) => void
 
-/** Reports the events, as text for a person or, with `json`, as one object per act. */
+/** Prints the demo's steps (acts): as text, or with `--json` as one object for each act. */
 export interface Story {
-  /** A line before the first act or between two: progress, conditions. */
+  /** Prints a remark outside of any act. JSON output omits it. */
   aside(line: string): void
-  /** Plays an act: its title at once, its lines as they come, its values at its end. Returns the act's result. */
+  /** Runs one act, and returns its outcome. `play` prints lines through `say`, and `factsOf` selects the fields for JSON. */
   act<T>(title: string, play: (say: Say) => Promise<T>, factsOf: (outcome: T) => ActFacts): Promise<T>
-  /** The end: the closing table, and the values of the whole. */
+  /** Prints the end: `rows` and `lastLine` as text, or `facts` as JSON. */
   close(rows: readonly Row[], facts: ActFacts, lastLine: string): void
-  /** This act failed. */
+  /** Reports that the current act has failed. */
   broke(error: unknown): void
 }
 
 export interface StoryOptions {
   readonly json: boolean
-  /** Colours only for a terminal. */
   readonly colours: boolean
   readonly write: (line: string) => void
   /** Milliseconds since the story began. */
@@ -29,7 +28,7 @@ export interface StoryOptions {
 const INDENT = ' '.repeat(14)
 const seconds = (ms: number) => ms / 1_000
 const thousandths = (n: number) => Math.round(n * 1_000) / 1_000
-const sentence = (error: unknown) => (error instanceof Error ? error.message : String(error))
+const messageOf = (error: unknown) => (error instanceof Error ? error.message : String(error))
 
 export const openStory = (options: StoryOptions): Story => (options.json ? openJson(options) : openText(options))
 
@@ -50,7 +49,7 @@ function openText({ colours, write, elapsed }: StoryOptions): Story {
       for (const line of table(rows)) write(`  ${line}`)
       write(`\n${green(lastLine)}`)
     },
-    broke: (error) => write(`\n${red(`It went wrong ${current}, after ${clock().trim()}: ${sentence(error)}`)}`),
+    broke: (error) => write(`\n${red(`It went wrong ${current}, after ${clock().trim()}: ${messageOf(error)}`)}`),
   }
 }
 
@@ -70,6 +69,6 @@ function openJson({ write, elapsed }: StoryOptions): Story {
       return outcome
     },
     close: (_, facts) => print({ ok: true, acts: count, took: seconds(elapsed()), ...facts }),
-    broke: (error) => print({ ok: false, acts: count, in: current, error: sentence(error) }),
+    broke: (error) => print({ ok: false, acts: count, in: current, error: messageOf(error) }),
   }
 }

@@ -1,7 +1,7 @@
 /** A row of the closing table: the measure, the figure, and a note for judging it. */
 export type Row = readonly [what: string, figure: string, note?: string]
 
-/** Plain text, columns aligned, two spaces between them. */
+/** Formats the rows as lines with aligned columns. */
 export function table(rows: readonly Row[]): readonly string[] {
   const width = (column: 0 | 1) => Math.max(...rows.map((row) => row[column].length))
   const [first, second] = [width(0), width(1)]
@@ -17,5 +17,5 @@ export function duration(ms: number): string {
   return ms < 1_000 ? `${ms.toFixed(0)} ms` : `${(ms / 1_000).toFixed(2)} s`
 }
 
-/** Microseconds in the same form: 31 µs, 1.2 ms. */
+/** Formats microseconds: 31 µs, 1.2 ms. */
 export const micros = (us: number): string => (us < 1_000 ? `${us.toFixed(0)} µs` : duration(us / 1_000))

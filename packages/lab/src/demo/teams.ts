@@ -1,4 +1,4 @@
-/** Teams for the page of the demo. Their addresses lie behind those that the story uses. */
+/** Reservations, a quota and Services that fill the web UI in the demo. Their IPs are above those of the demo's own Services. */
 const service = (namespace: string, name: string, port: number): string => `
 apiVersion: v1
 kind: Service

@@ -1,5 +1,5 @@
 /**
- * ARP over Ethernet, read and written once more: the test does not share a codec with the tested program. RFC 826.
+ * ARP over Ethernet (RFC 826). The lab has its own codec, so that a bug in the speaker's cannot hide in both directions.
  *
  *     0             6        12          14      16      18   19   20   22           28          32           38          42
  *     | destination | source | ethertype | htype | ptype | hl | pl | op | sender mac | sender ip | target mac | target ip |
@@ -15,7 +15,7 @@ const macText = (b: Uint8Array) => Array.from(b, (byte) => byte.toString(16).pad
 const macList = (mac: string) => mac.split(':').map((hex) => Number.parseInt(hex, 16))
 const ipList = (ip: string) => ip.split('.').map(Number)
 
-/** The claim in a frame; undefined for other frames and for probes, which have no sender. */
+/** Returns the IP and MAC that an ARP frame's sender claims. Other frames give undefined, and so do probes from 0.0.0.0. */
 export function claimIn(frame: Uint8Array): Omit<ArpRecord, 'at'> | undefined {
   if (frame.length < LENGTH || HEADER.some((byte, i) => frame[12 + i] !== byte)) return undefined
   const ip = frame.subarray(28, 32).join('.')

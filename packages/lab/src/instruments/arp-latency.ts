@@ -1,7 +1,7 @@
 /**
- * `arp-latency.ts INTERFACE COUNT PAUSE_MS VIP OTHER`: sends COUNT requests for each of two addresses, in turn, under the same load: one
- * that a speaker answers for, and one that a kernel answers for, by ARP or by neighbour discovery. Prints one line: for each address {asked, unanswered, micros: min, p50,
- * p90, p99, max}; the time is measured from before the send to the answer's kernel timestamp.
+ * `arp-latency.ts INTERFACE COUNT PAUSE_MS VIP OTHER` measures how fast ARP or NDP requests are answered. It alternates between
+ * an address of a speaker and one of a kernel, so that both meet the same load. A time runs from before the send to the answer's
+ * kernel timestamp. The one line of output has {asked, unanswered, micros} for each address.
  */
 import { isIPv4, isIPv6 } from 'node:net'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -9,22 +9,22 @@ import { summarize } from '../judges/measure.ts'
 import { openArpPort } from './arp-port.ts'
 import { openNdpPort } from './ndp-port.ts'
 
-const PATIENCE_MS = 200
-/** Rounds that do not count: the kernel dates frames only some time after the first socket asks for it, and this program is slow at first. */
-const WARM_UP = 5
+const ANSWER_TIMEOUT_MS = 200
+/** The first rounds are discarded, because the kernel turns timestamps on with a delay, and this program is slow at first. */
+const WARM_UP_ROUNDS = 5
 const [name = 'eth0', count = '200', pause = '2', ...targets] = process.argv.slice(2)
 
-let heard: (ip: string, at: number) => void = () => {}
+let onAnswer: (ip: string, at: number) => void = () => {}
 const ports = {
-  4: targets.some(isIPv4) ? openArpPort(name, ({ at, kind, ip }) => kind === 'answer' && heard(ip, at)) : undefined,
-  6: targets.some(isIPv6) ? openNdpPort(name, (ip, at) => heard(ip, at)) : undefined,
+  4: targets.some(isIPv4) ? openArpPort(name, ({ at, kind, ip }) => kind === 'answer' && onAnswer(ip, at)) : undefined,
+  6: targets.some(isIPv6) ? openNdpPort(name, (ip, at) => onAnswer(ip, at)) : undefined,
 }
 
-/** Microseconds, or undefined without an answer. */
+/** Sends one request, and returns the microseconds until its answer, or undefined on timeout. */
 function timeOf(ip: string): Promise<number | undefined> {
   return new Promise((resolve) => {
-    const timer = setTimeout(() => resolve(undefined), PATIENCE_MS)
-    heard = (who, at) => {
+    const timer = setTimeout(() => resolve(undefined), ANSWER_TIMEOUT_MS)
+    onAnswer = (who, at) => {
       if (who !== ip) return
       clearTimeout(timer)
       resolve((at - asked) * 1_000)
@@ -34,7 +34,7 @@ function timeOf(ip: string): Promise<number | undefined> {
 }
 
 const times = targets.map((ip) => ({ ip, micros: [] as number[], unanswered: 0 }))
-for (let i = -WARM_UP; i < Number(count); i++) {
+for (let i = -WARM_UP_ROUNDS; i < Number(count); i++) {
   for (const series of times) {
     const micros = await timeOf(series.ip)
     if (i >= 0 && micros === undefined) series.unanswered++

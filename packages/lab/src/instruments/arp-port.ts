@@ -12,7 +12,7 @@ import { epoch } from './epoch.ts'
 export interface ArpPort {
   /** Sends a request for the address, and returns the time (milliseconds since the epoch). */
   ask(ip: string): number
-  /** Sends any bytes on the cable, like a stranger. */
+  /** Sends a raw frame, which may be malformed or have a false sender. */
   throw(frame: Uint8Array): void
   close(): void
 }
@@ -41,7 +41,7 @@ export function openArpPort(name: string, onClaim: (claim: ArpRecord) => void): 
       if (claim !== undefined) onClaim({ at, ...claim })
     },
     onDrop(why, count) {
-      // A watcher that missed frames must report it.
+      // Missed frames make the records incomplete. A line on stderr tells the parent process so.
       if (why !== 'frame-sent-by-us') process.stderr.write(`${count} frames unread: ${why}\n`)
     },
     onClosed(why) {

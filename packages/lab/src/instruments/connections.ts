@@ -1,7 +1,9 @@
 /**
- * `connections.ts ADDRESS PORT RATE`: opens RATE connections a second to an echo, each for one word, on schedule, until it reads `stop`,
- * its input ends or SIGTERM comes; it also keeps one connection open and sends on it all the time. Then it waits for late answers. Lines:
- * {msg: sending}, {msg: held, why} when the held one was lost (it is opened again), {msg: result, ...ConnectionsResult}.
+ * `connections.ts ADDRESS PORT RATE` is a TCP client for an echo server. It opens RATE short connections a second, and also keeps
+ * one long connection busy. On the line `stop` or on SIGTERM it waits for late answers, and prints the result.
+ *
+ * It prints {msg: sending}, then {msg: held, why} whenever the long connection breaks, and last {msg: result,
+ * ...ConnectionsResult}.
  */
 import { connect, type Socket } from 'node:net'
 import { createInterface } from 'node:readline'
@@ -10,15 +12,15 @@ import { setTimeout as sleep } from 'node:timers/promises'
 export interface ConnectionsResult {
   readonly opened: number
   readonly answered: number
-  /** By reason. */
+  /** The number of failed connections for each reason, such as ECONNRESET. */
   readonly failed: Readonly<Record<string, number>>
-  /** Answered after a second or more: a packet had to be sent again. */
+  /** Connections that took about a second or more, which suggests a retransmission. */
   readonly slow: number
-  /** How often the open connection was lost. */
+  /** How often the long connection broke and was opened again. */
   readonly heldLost: number
 }
 
-const PATIENCE_MS = 5_000
+const ANSWER_TIMEOUT_MS = 5_000
 const SLOW_MS = 900
 const HELD_EVERY_MS = 50
 const [host = '', port, rate] = process.argv.slice(2)
@@ -29,14 +31,14 @@ let stopped = false
 const failed: Record<string, number> = {}
 const open = new Set<Promise<void>>()
 
-const fails = (why: string) => {
+const countFailure = (why: string) => {
   failed[why] = (failed[why] ?? 0) + 1
 }
 
-/** Sends one word and waits for its echo. Resolves with the fault. */
+/** Sends one word and waits for its echo. Resolves with the reason of a failure, or with undefined. */
 function exchange(socket: Socket): Promise<string | undefined> {
   return new Promise((resolve) => {
-    const timer = setTimeout(() => resolve('no answer'), PATIENCE_MS)
+    const timer = setTimeout(() => resolve('no answer'), ANSWER_TIMEOUT_MS)
     const settle = (why?: string) => {
       clearTimeout(timer)
       resolve(why)
@@ -48,18 +50,18 @@ function exchange(socket: Socket): Promise<string | undefined> {
   })
 }
 
-async function once(): Promise<void> {
+async function runShortConnection(): Promise<void> {
   opened++
   const begun = performance.now()
   const socket = connect({ host, port: Number(port) })
   const why = await exchange(socket)
   socket.destroy()
-  if (why !== undefined) return fails(why)
+  if (why !== undefined) return countFailure(why)
   answered++
   if (performance.now() - begun > SLOW_MS) slow++
 }
 
-async function hold(): Promise<void> {
+async function runLongConnection(): Promise<void> {
   while (!stopped) {
     const socket = connect({ host, port: Number(port) })
     let why: string | undefined
@@ -81,12 +83,12 @@ async function hold(): Promise<void> {
 const begun = performance.now()
 const ticking = setInterval(() => {
   for (const due = ((performance.now() - begun) * Number(rate)) / 1_000; opened < due; ) {
-    const connection = once().finally(() => open.delete(connection))
+    const connection = runShortConnection().finally(() => open.delete(connection))
     open.add(connection)
   }
 }, 5)
 
-const held = hold()
+const held = runLongConnection()
 async function stop(): Promise<void> {
   if (stopped) return
   stopped = true

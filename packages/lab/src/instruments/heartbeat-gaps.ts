@@ -1,7 +1,7 @@
 /**
- * `heartbeat-gaps.ts INTERFACE`: the longest silence of each speaker, as a speaker on this machine notices it. Any frame with the EtherType
- * of heartbeats ends a silence, also an answer to this machine alone. Each line of input is a lap: {msg: gaps, lap, gaps: {MAC: Gap}, lateMs}.
- * `lateMs`: the worst delay of a timer here, where nothing else happens. If it is long, the machine lacked CPU time.
+ * `heartbeat-gaps.ts INTERFACE` records the longest silence of each speaker, as heard on this host. Any heartbeat frame ends a
+ * silence, even a unicast one. Each line of input prints {msg: gaps, lap, gaps: {MAC: Gap}, lateMs}, and resets the records.
+ * `lateMs` is the worst delay of an idle timer here. If it is long, the machine lacked CPU time.
  *
  *     0             6        12          14                  20         22
  *     | destination | source | ethertype | version … length | interval | …
@@ -15,16 +15,16 @@ import type { HeartbeatGap } from './instruments.ts'
 
 const HEARTBEATS = 0x88b5
 const GROUP = '03:43:4c:41:00:01'
-const SOURCE = 6
-const INTERVAL = 20
+const SOURCE_OFFSET = 6
+const INTERVAL_OFFSET = 20
 const link = linkNamed(process.argv[2] ?? 'eth0')
 const print = (line: object) => void process.stdout.write(`${JSON.stringify(line)}\n`)
 
 const lastAt = new Map<string, { readonly at: number; readonly intervalMs: number }>()
 const gaps = new Map<string, HeartbeatGap>()
 
-/** `at`: the end of the silence, which may go on. */
-function silentUntil(speaker: string, at: number): void {
+/** Records the silence from a speaker's last frame until `at`, if it is the longest so far. */
+function recordSilence(speaker: string, at: number): void {
   const last = lastAt.get(speaker)
   if (last === undefined) return
   const intervals = (at - last.at) / last.intervalMs
@@ -37,9 +37,9 @@ const socket = openPacketSocket(link, {
   onFrame({ bytes, ageMicros }) {
     const at = epoch() - ageMicros / 1_000
     const frame = Buffer.from(bytes)
-    const speaker = frame.toString('hex', SOURCE, SOURCE + 6).replace(/..(?!$)/g, '$&:')
-    silentUntil(speaker, at)
-    lastAt.set(speaker, { at, intervalMs: frame.readUInt16BE(INTERVAL) })
+    const speaker = frame.toString('hex', SOURCE_OFFSET, SOURCE_OFFSET + 6).replace(/..(?!$)/g, '$&:')
+    recordSilence(speaker, at)
+    lastAt.set(speaker, { at, intervalMs: frame.readUInt16BE(INTERVAL_OFFSET) })
   },
   onDrop(why, count) {
     if (why !== 'frame-sent-by-us') process.stderr.write(`${count} frames unread: ${why}\n`)
@@ -50,19 +50,19 @@ const socket = openPacketSocket(link, {
   },
 })
 socket.join(mac(GROUP))
-const TICK = 20 // ms
+const TICK_MS = 20
 let lateMs = 0
 let tickAt = performance.now()
 setInterval(() => {
   const now = performance.now()
-  lateMs = Math.max(lateMs, now - tickAt - TICK)
+  lateMs = Math.max(lateMs, now - tickAt - TICK_MS)
   tickAt = now
-}, TICK)
+}, TICK_MS)
 
 let lap = 0
 createInterface(process.stdin).on('line', () => {
   socket.receive()
-  for (const speaker of lastAt.keys()) silentUntil(speaker, epoch())
+  for (const speaker of lastAt.keys()) recordSilence(speaker, epoch())
   print({ msg: 'gaps', lap: lap++, gaps: Object.fromEntries(gaps), lateMs })
   gaps.clear()
   lateMs = 0

@@ -1,4 +1,4 @@
-/** The lab's programs, with their output as values. */
+/** Starts the measuring programs of this folder on a host, and turns their JSON lines into values. */
 import { extname, join } from 'node:path'
 import { OWN_SHARE } from '../cluster/programs.ts'
 import type { Claim } from '../judges/history.ts'
@@ -10,12 +10,12 @@ import type { Host } from '../network/topology.ts'
 import type { ConnectionsResult } from './connections.ts'
 import type { MeterResult } from './meter-count.ts'
 
-const PATIENCE = { within: 10_000 }
-/** Bundled with the npm package they are .mjs files, as this one is. */
+const DEFAULT_WAIT = { within: 10_000 }
+/** Returns the command for a program of this folder. It has this file's extension: .ts here, and .mjs in the npm package. */
 const program = (name: string, args: readonly (string | number)[]) =>
   nodeProgram(join(import.meta.dirname, `${name}${extname(import.meta.filename)}`), args.map(String))
 
-/** A node's workload, as an instrument: HTTP that answers with its name, and echo by UDP and TCP. Resolves when it serves. */
+/** Starts a node's workload: HTTP that answers with the node's name, and a UDP and TCP echo. Resolves when it listens. */
 export async function serve(
   host: Host,
   ports: { readonly http: number; readonly udp: number },
@@ -25,12 +25,12 @@ export async function serve(
     { name: `backend ${host.name}`, host, urgent: true, ...program('backend', [host.name, ports.http, ports.udp]) },
     lifetime,
   )
-  await backend.log.message('serving', PATIENCE)
+  await backend.log.message('serving', DEFAULT_WAIT)
   return backend
 }
 
 export interface Metered extends MeterResult {
-  /** Answers that came and were not read in time: the meter's own loss. */
+  /** Answers that arrived but overflowed the meter's receive buffer. They are no loss of the network. */
   readonly unread: number
 }
 
@@ -44,19 +44,19 @@ export interface Meter {
   answeredBy(node: string, within: number, since?: number): Promise<LogLine>
 }
 
-/** `rate` packets a second to a backend's UDP echo. Resolves when it sends. */
+/** Starts to send `rate` datagrams a second to a UDP echo. Resolves when the first has been sent. */
 export async function startMeter(
   host: Host,
   { address, port, rate }: { readonly address: string; readonly port: number; readonly rate: number },
   lifetime: Lifetime,
 ): Promise<Meter> {
   const meter = start({ name: `meter to ${address}`, host, urgent: true, ...program('meter', [address, port, rate]) }, lifetime)
-  await meter.log.message('sending', PATIENCE)
+  await meter.log.message('sending', DEFAULT_WAIT)
   let laps = 0
   const result = async (command: 'lap' | 'stop') => {
     const lap = laps++
     meter.tell(command)
-    const { fields } = await meter.log.message('result', PATIENCE, (of) => of.lap === lap)
+    const { fields } = await meter.log.message('result', DEFAULT_WAIT, (of) => of.lap === lap)
     if (isMeterResult(fields)) return fields
     throw new Error(`the meter's result cannot be read: ${JSON.stringify(fields)}`)
   }
@@ -78,7 +78,7 @@ export interface Connections {
   stop(): Promise<ConnectionsResult>
 }
 
-/** `rate` connections a second to an echo, and one that stays open. Resolves when it has begun. */
+/** Starts to open `rate` connections a second to a TCP echo, beside one that stays open. */
 export async function startConnections(
   host: Host,
   { address, port, rate }: { readonly address: string; readonly port: number; readonly rate: number },
@@ -88,12 +88,12 @@ export async function startConnections(
     { name: `connections to ${address}`, host, urgent: true, ...program('connections', [address, port, rate]) },
     lifetime,
   )
-  await connections.log.message('sending', PATIENCE)
+  await connections.log.message('sending', DEFAULT_WAIT)
   return {
     program: connections,
     async stop() {
       connections.tell('stop')
-      const { fields } = await connections.log.message('result', PATIENCE)
+      const { fields } = await connections.log.message('result', DEFAULT_WAIT)
       await connections.ended
       if (isConnectionsResult(fields)) return fields
       throw new Error(`the connections' result cannot be read: ${JSON.stringify(fields)}`)
@@ -111,10 +111,10 @@ export interface ArpWatch {
   waitFor(wanted: (claim: Claim) => boolean, what: string, within: number): Promise<Claim>
 }
 
-/** Records all claims, and sends requests for `ask` every `every` milliseconds. Resolves when it listens. */
+/** Starts to record ARP frames, and requests the IPs in `ask` every `every` milliseconds. Resolves when it listens. */
 export async function watchArp(host: Host, ask: readonly string[], every: number, lifetime: Lifetime): Promise<ArpWatch> {
   const watcher = start({ name: 'arp-watch', host, urgent: true, ...program('arp-watch', ['eth0', every, ...ask]) }, lifetime)
-  await watcher.log.message('watching', PATIENCE)
+  await watcher.log.message('watching', DEFAULT_WAIT)
   let read = 0
   const claims: Claim[] = []
   return {
@@ -137,7 +137,7 @@ export async function watchArp(host: Host, ask: readonly string[], every: number
   }
 }
 
-/** The longest silence of a speaker: in its own heartbeat intervals, and its beginning. */
+/** The longest silence of a speaker. It began at `from`, and lasted so many of that speaker's heartbeat intervals. */
 export interface HeartbeatGap {
   readonly intervals: number
   readonly from: number
@@ -146,7 +146,10 @@ export interface HeartbeatGap {
 /** The longest silences since the last lap, by MAC, of all speakers that the machine hears. */
 export type HeartbeatLap = () => Promise<{ readonly gaps: ReadonlyMap<string, HeartbeatGap>; readonly lateMs: number }>
 
-/** Resolves when it listens. It is not urgent: the kernel dates the frames, and five that start at once would delay the speakers. */
+/**
+ * Starts to record gaps between heartbeats. The listener gets no real-time priority: the kernel timestamps the frames anyway, and
+ * several such listeners would delay the speakers while they start.
+ */
 export async function listenToHeartbeats(host: Host, lifetime: Lifetime): Promise<HeartbeatLap> {
   const listener = start(
     { name: `heartbeats at ${host.name}`, host, inside: OWN_SHARE, ...program('heartbeat-gaps', ['eth0']) },
@@ -157,7 +160,7 @@ export async function listenToHeartbeats(host: Host, lifetime: Lifetime): Promis
   return async () => {
     const lap = laps++
     listener.tell('lap')
-    const { fields } = await listener.log.message('gaps', PATIENCE, (of) => of.lap === lap)
+    const { fields } = await listener.log.message('gaps', DEFAULT_WAIT, (of) => of.lap === lap)
     const complaint = listener.complaints.lines[0]
     if (complaint !== undefined) throw new Error(`${listener.name}: ${complaint.text}`)
     if (isGaps(fields.gaps)) return { gaps: new Map(Object.entries(fields.gaps)), lateMs: Number(fields.lateMs) }
@@ -165,7 +168,7 @@ export async function listenToHeartbeats(host: Host, lifetime: Lifetime): Promis
   }
 }
 
-/** The times of the answers for an address, in microseconds; none without any answer. */
+/** How fast one address was answered. `micros` is missing if no answer came. */
 export interface AnswerTimes {
   readonly asked: number
   readonly unanswered: number
@@ -187,8 +190,8 @@ export async function compareAnswerTimes(
     { name: 'arp-latency', host, urgent: true, ...program('arp-latency', ['eth0', count, pause, vip, kernel]) },
     lifetime,
   )
-  const worst = count * 2 * (pause + 200) + PATIENCE.within // every question unanswered
-  const { fields } = await prober.log.message('result', { within: worst })
+  const worstCaseMs = count * 2 * (pause + 200) + DEFAULT_WAIT.within // every question unanswered
+  const { fields } = await prober.log.message('result', { within: worstCaseMs })
   await prober.ended
   const { of } = fields
   const times = isTimes(of) ? { vip: of[vip], kernel: of[kernel] } : {}
@@ -207,13 +210,13 @@ export async function getHttp(host: Host | undefined, url: string, lifetime: Lif
   const args = token === undefined ? [url] : [url, token]
   const where = host === undefined ? {} : { host }
   const client = start({ name: `GET ${url}`, ...where, ...program('ask-http', args) }, lifetime)
-  const { fields } = await client.log.waitFor((line) => line.fields.msg === 'answer', { what: 'an answer', ...PATIENCE })
+  const { fields } = await client.log.waitFor((line) => line.fields.msg === 'answer', { what: 'an answer', ...DEFAULT_WAIT })
   await client.ended
   if (isHttpAnswer(fields)) return fields
   throw new Error(`the answer cannot be read: ${JSON.stringify(fields)}`)
 }
 
-// The programs are ours and print their own types: only the kind of the line is checked.
+// The lab's own programs print these lines, so the guards only recognise the kind of line and do not validate it.
 type Fields = Readonly<Record<string, unknown>>
 const isMeterResult = (f: Fields): f is Fields & Metered => typeof f.sent === 'number' && typeof f.longestGap === 'object'
 const isConnectionsResult = (f: Fields): f is Fields & ConnectionsResult =>

@@ -1,7 +1,7 @@
-/** The result of a meter. Times are milliseconds since the epoch. */
+/** The result of a meter, which sends numbered packets to an echo. Points in time are milliseconds since the epoch. */
 export interface MeterResult {
   readonly sent: number
-  /** Answered in the end, also late. */
+  /** Packets that were answered, however late. */
   readonly answered: number
   readonly lost: number
   /** Answers beyond the first to the same packet. */
@@ -18,10 +18,11 @@ export interface MeterResult {
 
 /** Packets lost one after another. */
 export interface Outage {
-  /** The time of the first of them, and how long after the packet before it: the meter itself may have been late. */
+  /** When the first lost packet was sent. */
   readonly from: number
+  /** Milliseconds between that packet and the one before. A long pause means that the meter was late, so `from` is imprecise. */
   readonly pause: number
-  /** The time of the answer to the packet after the last of them; undefined: never. */
+  /** When the packet after the last lost one was answered, or undefined if there is no such answer. */
   readonly until: number | undefined
   readonly lost: number
 }
@@ -40,9 +41,9 @@ export interface Answerer {
 
 /** Matches answers with what was sent, by sequence number. */
 export class MeterCount {
-  /** The times of the packets, and the intervals to the ones before, by sequence number, in order. */
+  /** The unanswered packets by sequence number: when each was sent, and how long after its predecessor. */
   readonly #waiting = new Map<number, { readonly at: number; readonly pause: number }>()
-  /** Answers to packets whose predecessor had none yet. */
+  /** The answer times of packets whose predecessor is unanswered, by sequence number. Each marks the end of an outage. */
   readonly #resumed = new Map<number, number>()
   readonly #answerers: Answerer[] = []
   #sent = 0
@@ -54,7 +55,7 @@ export class MeterCount {
   #lastSent: number | undefined
   #longest: TimeSpan = { from: 0, ms: 0 }
 
-  /** Sequence numbers count up from 0. */
+  /** Records a sent packet, and returns its sequence number, counted from 0. */
   sent(at: number): number {
     this.#begun ??= at
     this.#waiting.set(this.#sent, { at, pause: at - (this.#lastSent ?? at) })
@@ -62,7 +63,7 @@ export class MeterCount {
     return this.#sent++
   }
 
-  /** Returns whether the answering node changed (or is the first one). */
+  /** Records an answer. Returns true if it is the first, or comes from another node than the last one. */
   answered(seq: number, node: string, at: number): boolean {
     if (!this.#waiting.delete(seq)) {
       if (Number.isInteger(seq) && seq >= 0 && seq < this.#sent) this.#duplicates++
@@ -72,7 +73,7 @@ export class MeterCount {
     this.#answered++
     if (this.#waiting.has(seq - 1)) this.#resumed.set(seq, at)
     this.#resumed.delete(seq + 1)
-    this.#longest = this.#longestWith(at)
+    this.#longest = this.#longestGapUntil(at)
     this.#lastAnswer = at
     const last = this.#answerers.at(-1)
     if (last?.node === node) {
@@ -90,16 +91,17 @@ export class MeterCount {
       lost: this.#waiting.size,
       duplicates: this.#duplicates,
       foreign: this.#foreign,
-      longestGap: this.#longestWith(this.#lastSent ?? 0),
-      ...this.#outage(),
+      longestGap: this.#longestGapUntil(this.#lastSent ?? 0),
+      ...this.#longestOutage(),
       answerers: this.#answerers,
     }
   }
 
-  #outage(): { readonly outage?: Outage } {
+  #longestOutage(): { readonly outage?: Outage } {
     const outages: Outage[] = []
     let next = Number.NaN
     for (const [seq, { at, pause }] of this.#waiting) {
+      // A packet that directly follows a lost one extends that outage, and any other begins a new one.
       const before = (seq === next ? outages.pop() : undefined) ?? { from: at, pause, lost: 0 }
       next = seq + 1
       outages.push({ ...before, until: this.#resumed.get(next), lost: before.lost + 1 })
@@ -108,7 +110,7 @@ export class MeterCount {
     return outage === undefined ? {} : { outage }
   }
 
-  #longestWith(at: number): TimeSpan {
+  #longestGapUntil(at: number): TimeSpan {
     const from = this.#lastAnswer ?? this.#begun ?? at
     const ms = at - from
     return ms > this.#longest.ms ? { from, ms } : this.#longest

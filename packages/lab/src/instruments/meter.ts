@@ -1,8 +1,8 @@
 /**
- * `meter.ts ADDRESS PORT RATE`: sends RATE datagrams a second to a backend's UDP echo, on schedule, whether answers come or not (an open
- * loop), until it reads `stop`, its input ends or SIGTERM comes. Then it waits a second for late answers and prints its result. `lap`
- * prints the result since the last one, and sending continues. Lines: {msg: sending}, {msg: answerer, node, at} for each change, {msg:
- * result, lap, ...MeterResult}.
+ * `meter.ts ADDRESS PORT RATE` sends RATE datagrams a second to a UDP echo, whether answers come or not. The input line `lap`
+ * prints the result since the last lap, after a second for late answers. The line `stop` or SIGTERM does the same, and ends it.
+ *
+ * It prints {msg: sending}, {msg: answerer, node, at} whenever another node answers, and {msg: result, lap, ...MeterResult}.
  */
 import { createSocket } from 'node:dgram'
 import { isIPv6 } from 'node:net'
@@ -17,15 +17,15 @@ const [address = '', port, rate] = process.argv.slice(2)
 const interval = 1_000 / Number(rate)
 let lap = 0
 let count = new MeterCount()
-/** By lap: datagrams begin with its number, because answers come late. */
+/** The count of each unfinished lap. A datagram carries its lap's number, because its answer may arrive in the next lap. */
 const counts = new Map([[lap, count]])
 const print = (line: object) => void process.stdout.write(`${JSON.stringify(line)}\n`)
 
 const socket = createSocket({ type: isIPv6(address) ? 'udp6' : 'udp4', recvBufferSize: 1 << 22 })
 socket.on('message', (datagram) => {
   const at = epoch()
-  const [of, seq, node = ''] = datagram.toString().split(' ')
-  if (counts.get(Number(of))?.answered(Number(seq), node, at)) print({ msg: 'answerer', node, at })
+  const [lapNumber, seq, node = ''] = datagram.toString().split(' ')
+  if (counts.get(Number(lapNumber))?.answered(Number(seq), node, at)) print({ msg: 'answerer', node, at })
 })
 
 /** Sends everything that is due by now, so that a late timer delays packets but leaves none out. */
@@ -36,12 +36,12 @@ function sendDue() {
 }
 
 /** Prints the result of a lap as soon as late answers have come. */
-async function conclude(of: number) {
+async function conclude(lapNumber: number) {
   await sleep(LATE_MS)
   const unread = unreadDatagrams()
-  print({ msg: 'result', lap: of, ...counts.get(of)?.result(), unread: unread - unreadBefore })
+  print({ msg: 'result', lap: lapNumber, ...counts.get(lapNumber)?.result(), unread: unread - unreadBefore })
   unreadBefore = unread
-  counts.delete(of)
+  counts.delete(lapNumber)
 }
 
 function nextLap() {

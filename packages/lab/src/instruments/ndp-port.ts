@@ -9,7 +9,7 @@ import { aLink } from '../../../link/src/testing/links.ts'
 import type { ArpPort } from './arp-port.ts'
 import { epoch } from './epoch.ts'
 
-/** As openArpPort, for IPv6: asks from an address of the interface, and hears who answers. */
+/** The IPv6 counterpart of `openArpPort`: sends neighbour solicitations, and reports the solicited advertisements. */
 export function openNdpPort(name: string, onAnswer: (ip: string, at: number) => void): Pick<ArpPort, 'ask' | 'close'> {
   const attribute = (file: string) => readFileSync(`/sys/class/net/${name}/${file}`, 'utf8').trim()
   const mac = parseMac(attribute('address'))
@@ -18,7 +18,7 @@ export function openNdpPort(name: string, onAnswer: (ip: string, at: number) => 
   )
   if (mac === undefined || source === undefined) throw new Error(`${name} has no MAC or no IPv6 address`)
   const link = aLink({ index: Number(attribute('ifindex')), name, mac, mtu: Number(attribute('mtu')) })
-  /** As they were written: an address has several forms. */
+  /** The caller's spelling of each requested address. `onAnswer` gets that, because IPv6 has several spellings. */
   const asked = new Map<Ip, string>()
   const socket = openPacketSocket(link, {
     etherType: ETHERTYPE_IPV6,

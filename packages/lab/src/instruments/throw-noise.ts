@@ -20,21 +20,21 @@ function random(): number {
   x ^= x << 5
   return x >>> 0
 }
-const noise = (most: number) => Uint8Array.from({ length: 1 + (random() % most) }, () => random() & 255)
-/** The first bytes of gossip: a known type, a label, an encryption version. */
-const nearly = () => Uint8Array.of([0, 1, 7, 9, 10, 12, 244][random() % 7] ?? 0, ...noise(1_200))
+const noise = (maxLength: number) => Uint8Array.from({ length: 1 + (random() % maxLength) }, () => random() & 255)
+/** Random bytes behind a first byte that is valid in gossip, so that they get past the decoder's first check. */
+const almostGossip = () => Uint8Array.of([0, 1, 7, 9, 10, 12, 244][random() % 7] ?? 0, ...noise(1_200))
 
 async function throwDatagrams(count: number): Promise<void> {
   const socket = createSocket('udp4')
   for (let i = 0; i < count; i++) {
-    const bytes = i % 2 === 0 ? noise(1_400) : nearly()
+    const bytes = i % 2 === 0 ? noise(1_400) : almostGossip()
     await new Promise<void>((sent) => socket.send(bytes, GOSSIP_PORT, target, () => sent()))
     if (i % AT_ONCE === 0) await pause(1)
   }
   socket.close()
 }
 
-/** Sends a message, nothing, or a large announced length, and closes the connection. */
+/** Opens connections in batches of 20, sends noise on two of three, and closes them. */
 async function throwConnections(count: number): Promise<void> {
   for (let i = 0; i < count; i += 20) {
     await Promise.all(
@@ -42,7 +42,7 @@ async function throwConnections(count: number): Promise<void> {
         const socket = connect({ host: target, port: GOSSIP_PORT })
         socket.on('error', () => {})
         socket.resume()
-        if (n % 3 !== 0) socket.write(n % 2 === 0 ? noise(4_000) : nearly())
+        if (n % 3 !== 0) socket.write(n % 2 === 0 ? noise(4_000) : almostGossip())
         await pause(20)
         socket.destroy()
       }),
@@ -54,7 +54,7 @@ async function throwFrames(count: number): Promise<void> {
   const port = openArpPort(link, () => {})
   for (let i = 0; i < count; i++) {
     const frame = question(vip, { mac: '02:00:00:00:00:10', ip: '192.0.2.10' })
-    for (let bends = 1 + (random() % 4); bends > 0; bends--) frame[14 + (random() % (frame.length - 14))] = random()
+    for (let mutations = 1 + (random() % 4); mutations > 0; mutations--) frame[14 + (random() % (frame.length - 14))] = random()
     port.throw(random() % 8 === 0 ? frame.subarray(0, 14 + (random() % 28)) : frame)
     if (i % AT_ONCE === 0) await pause(1)
   }

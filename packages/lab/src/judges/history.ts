@@ -13,7 +13,7 @@ export interface ArpRecord {
   readonly mac: string
 }
 
-/** In the watcher's format. */
+/** An ARP record as arp-watch.ts prints it. */
 export interface Claim extends ArpRecord {
   /** For a first answer: microseconds since the request. */
   readonly micros?: number
@@ -44,14 +44,14 @@ export interface Gap {
 }
 
 /**
- * A machine that is silent for longer has let go. Longer than the 1.1 s between a speaker's announcements, so that a machine that only
- * announces from time to time counts all the time.
+ * A machine that is silent for longer no longer counts as an owner. This exceeds the 1.1 s between a speaker's gratuitous ARPs,
+ * so that a machine which only announces counts without interruption.
  */
 export const SILENCE_MS = 1_500
 
 const inOrder = (records: readonly ArpRecord[], ip: string) => records.filter((r) => r.ip === ip).toSorted((a, b) => a.at - b.at)
 
-/** The owners of the address, by their beginning. Records may come in any order. */
+/** Returns the periods in which a machine claimed the IP, sorted by their start. Records may come in any order. */
 export function owners(records: readonly ArpRecord[], ip: string, silence = SILENCE_MS): readonly Ownership[] {
   const done: Ownership[] = []
   const current = new Map<string, Ownership>()
@@ -67,9 +67,9 @@ export function owners(records: readonly ArpRecord[], ip: string, silence = SILE
   return [...done, ...current.values()].toSorted((a, b) => a.from - b.from)
 }
 
-/** Times with two owners, also the shortest (a single foreign frame among the owner's has length 0). */
+/** Returns every overlap of two owners, however short. A single foreign frame among the owner's is a conflict of length 0. */
 export function conflicts(records: readonly ArpRecord[], ip: string, silence = SILENCE_MS): readonly Conflict[] {
-  const held = owners(records, ip, silence) // of one machine they never overlap, so two that do are of two
+  const held = owners(records, ip, silence) // periods of one machine never overlap
   return held.flatMap((ownership, i) =>
     held.slice(i + 1).flatMap((other): Conflict[] => {
       const from = Math.max(ownership.from, other.from)
@@ -79,13 +79,13 @@ export function conflicts(records: readonly ArpRecord[], ip: string, silence = S
   )
 }
 
-/** A broken promise. NothingHeard: a history without a single frame proves nothing. */
+/** A failed check. NothingHeard counts as one, because a recording without frames proves nothing. */
 export type Breach =
   | { readonly breach: 'NothingHeard'; readonly ip: string }
   | ({ readonly breach: 'TwoAnswerers'; readonly ms: number } & Conflict)
   | ({ readonly breach: 'NobodyAnswered'; readonly ms: number } & Gap)
 
-/** Never two answering machines for longer than `ms`. Returns the breaches. */
+/** Returns a breach for each time that two machines answered for longer than `ms`. */
 export function neverTwoAnswerersLongerThan(
   ms: number,
   records: readonly ArpRecord[],
@@ -98,7 +98,7 @@ export function neverTwoAnswerersLongerThan(
     .map((c) => ({ breach: 'TwoAnswerers', ms: c.until - c.from, ...c }))
 }
 
-/** Times without an owner within `from … until`, with those before the first and after the last frame, in order. */
+/** Returns the intervals between consecutive frames for the IP, including those from `from` and up to `until`. */
 export function gaps(
   records: readonly ArpRecord[],
   ip: string,
@@ -111,7 +111,7 @@ export function gaps(
   return marks.slice(1).map((mark, i) => ({ ip, from: marks[i] ?? from, until: mark }))
 }
 
-/** Never without an owner for longer than `ms` within `from … until`. Returns the breaches. */
+/** Returns a breach for each time that nobody was heard for longer than `ms`. */
 export function neverUnansweredLongerThan(
   ms: number,
   records: readonly ArpRecord[],
@@ -127,13 +127,13 @@ export function neverUnansweredLongerThan(
 export const ownerAt = (records: readonly ArpRecord[], ip: string, at: number): string | undefined =>
   inOrder(records, ip).findLast((r) => r.at <= at)?.mac
 
-/** The first frame, after the moment, of another machine than the owner at that moment. */
+/** Finds the first frame after the time `after` that comes from another machine than the owner at that time. */
 export function firstOfNewOwner(records: readonly ArpRecord[], ip: string, after: number): ArpRecord | undefined {
   const before = ownerAt(records, ip, after)
   return inOrder(records, ip).find((r) => r.at > after && r.mac !== before)
 }
 
-/** Longer than ten requests of a watcher: a machine that ignores so many in a row does not answer any more. */
+/** A machine that answers nothing for this long has stopped. At the usual 20 ms, that is more than ten ignored requests. */
 const LET_GO_MS = 250
 
 /** The records of one watcher about an address in a run. A divided LAN has a watcher, and a history, on each side. */
@@ -141,13 +141,13 @@ export interface History {
   readonly ip: string
   readonly from: number
   readonly until: number
-  /** The answering machines, by their beginning. */
+  /** The periods in which a machine answered, sorted by their start. */
   readonly owners: readonly Ownership[]
   /** The longest time with two answering machines, in milliseconds. */
   readonly both: number
   /** The longest time without an answer, in milliseconds. */
   readonly silence: number
-  /** Announcements by machines that did not answer then, while others did: they mislead clients. */
+  /** Gratuitous ARPs from a machine that did not answer requests around that time. They send clients to the wrong node. */
   readonly strays: readonly ArpRecord[]
 }
 

@@ -1,4 +1,4 @@
-/** Figures of a series, each with the context that a reader needs. Units are those of the series. */
+/** The distribution of a series of measurements, in the series' own unit. */
 export interface Summary {
   readonly count: number
   readonly min: number

@@ -50,7 +50,7 @@ export async function measureFlows(lan: Lan, flows: readonly Flow[], terms: Tria
     if (!isServed(meter)) return Number.NaN
     const wait = { within: patienceMs, since: meter.program.log.lines.length }
     const [moved] = await Promise.allSettled([meter.program.log.message('answerer', wait, ({ node }) => node !== owner.name)])
-    await sleep(settleMs / 2) // A leaf may lose the new entry again.
+    await sleep(settleMs / 2) // an EVPN leaf may lose the new entry again
     const { longestGap } = await meter.stop()
     return moved.status === 'fulfilled' ? longestGap.ms : Number.POSITIVE_INFINITY
   })
@@ -60,7 +60,7 @@ export async function measureFlows(lan: Lan, flows: readonly Flow[], terms: Tria
 
 export interface TableMove {
   readonly moved: number
-  /** So many entries still lead to the dead node at the end. */
+  /** The number of the router's entries that still point to the dead node at the end. */
   readonly stale: number
   readonly ms: number
 }

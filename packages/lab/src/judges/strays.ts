@@ -1,4 +1,4 @@
-/** Pings, and packets for a closed port, as a client and a router see them. */
+/** Checks what becomes of packets that no Service port takes: pings, and packets for a closed port. */
 import { spawnSync } from 'node:child_process'
 import { run, SYSTEM_ENV } from '../machine/run.ts'
 import type { Host } from '../network/topology.ts'
@@ -11,7 +11,7 @@ export const runNft = ({ ns }: Place, ...args: readonly string[]): string => run
 
 export const loadRules = ({ ns }: Place, rules: string): string => run('ip', ['netns', 'exec', ns, 'nft', '-f', '-'], rules)
 
-/** Two requests get two replies from that address, without duplicates, errors and redirects. */
+/** Whether two pings get exactly two replies from the address, without duplicates, errors or redirects. */
 export function answersPing({ ns }: Place, address: string): boolean {
   const words = ['netns', 'exec', ns, 'ping', '-n', '-c', '2', '-i', '0.05', '-W', '1', address]
   const lines = spawnSync('ip', words, { encoding: 'utf8', timeout: 10_000, env: SYSTEM_ENV }).stdout.split('\n')
@@ -19,7 +19,10 @@ export function answersPing({ ns }: Place, address: string): boolean {
   return heard.length === 2 && heard.every((line) => line.includes(`bytes from ${address}: `))
 }
 
-/** Sends one datagram to a closed port, and returns how often the router forwards it. Virtual links deliver it within the system call. */
+/**
+ * Sends one datagram to a closed port, and counts how often the router forwards it. More than once shows a loop. No wait is
+ * needed, because veth links deliver within the system call.
+ */
 export function countCrossings(client: Place, router: Place, address: string): number {
   loadRules(
     router,
@@ -31,7 +34,7 @@ export function countCrossings(client: Place, router: Place, address: string): n
   return Number(/packets (\d+)/.exec(counted)?.[1])
 }
 
-/** A kernel refuses a connection to the closed port, so the packets have passed in both directions. */
+/** Whether a connection to a closed port is refused, which proves that packets pass in both directions. */
 export function reachesKernel({ ns }: Place, address: string): boolean {
   const words = ['netns', 'exec', ns, 'timeout', '3', 'bash', '--norc', '-c', `: > /dev/tcp/${address}/${CLOSED_PORT}`]
   return spawnSync('ip', words, { encoding: 'utf8', env: SYSTEM_ENV }).stderr.includes('Connection refused')

@@ -1,4 +1,4 @@
-/** A client that sends all the time, and a witness of the answering node: measures the effect of an event on clients. */
+/** Measures what an event costs clients: it sends UDP and TCP traffic throughout, and records which node answers ARP. */
 import assert from 'node:assert/strict'
 import { loadavg } from 'node:os'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -11,12 +11,13 @@ import { type History, historyInWords, historyOf } from './history.ts'
 
 const UDP_RATE = 1_000
 const TCP_RATE = 100
-const ECHO = 7
-const ASK_EVERY = 20 // ms
-const MAX_BOTH = 200 // ms
-const MAX_SILENCE = 500 // ms; clients send ARP requests again after a second
-const SETTLED = 1_500 // ms, before and after
-const MAX_SILENCE_AFTER = 10_000 // ms
+const ECHO_PORT = 7
+const ASK_EVERY_MS = 20
+const MAX_TWO_ANSWERERS_MS = 200
+const MAX_SILENCE_MS = 500 // clients repeat an ARP request after a second
+/** The traffic also runs this long before and after the event. */
+const MARGIN_MS = 1_500
+const LAST_FRAME_TIMEOUT_MS = 10_000
 
 export interface Cost {
   readonly udp: Metered
@@ -25,7 +26,7 @@ export interface Cost {
   readonly tcp: ConnectionsResult
   /** The nodes that answered ARP for the address. */
   readonly history: History
-  /** The result of `act`. */
+  /** The duration of the event, as the callback of `during` has returned it. */
   readonly ms: number
 }
 
@@ -43,14 +44,14 @@ export interface TrafficStream {
   readonly watch: ArpWatch
   /** Resolves with the milliseconds from `since` until this node was first heard to answer. */
   answeredBy(node: Host, since: number, within: number): Promise<number>
-  /** Whether any other node was heard to answer since then. */
+  /** Lists the other nodes that have answered ARP since that time. */
   othersThan(node: Host, since: number): readonly string[]
-  /** Measures both kinds of traffic during `act`, which returns the milliseconds that count. Prints the result. */
+  /** Measures UDP and TCP while `act` runs, and prints the result. `act` returns the duration to report, in ms. */
   during(what: string, act: () => Promise<number>): Promise<Cost>
 }
 
 export async function openStream({ lan, lifetime, address, unread }: StreamOptions): Promise<TrafficStream> {
-  const watch = await watchArp(lan.watcher, [address], ASK_EVERY, lifetime)
+  const watch = await watchArp(lan.watcher, [address], ASK_EVERY_MS, lifetime)
   const nameOf = (mac: string) => lan.nodes.find((node) => node.mac === mac)?.name ?? mac
   return {
     address,
@@ -70,28 +71,29 @@ export async function openStream({ lan, lifetime, address, unread }: StreamOptio
       return [...new Set(others.map(({ mac }) => nameOf(mac)))]
     },
     async during(what, act) {
-      const meter = await startMeter(lan.client, { address, port: ECHO, rate: UDP_RATE }, lifetime)
-      const connections = await startConnections(lan.client, { address, port: ECHO, rate: TCP_RATE }, lifetime)
-      await sleep(SETTLED)
+      const meter = await startMeter(lan.client, { address, port: ECHO_PORT, rate: UDP_RATE }, lifetime)
+      const connections = await startConnections(lan.client, { address, port: ECHO_PORT, rate: TCP_RATE }, lifetime)
+      await sleep(MARGIN_MS)
       const before = await unread()
       const from = epoch()
       const ms = await act()
-      await sleep(SETTLED)
+      await sleep(MARGIN_MS)
       const until = epoch()
-      await watch.waitFor(({ at }) => at > until, 'a claim after the run', MAX_SILENCE_AFTER) // so all before it were read
+      // Records arrive in order, so a later one proves that all of the run have been read.
+      await watch.waitFor(({ at }) => at > until, 'a claim after the run', LAST_FRAME_TIMEOUT_MS)
       const [udp, tcp] = await Promise.all([meter.stop(), connections.stop()])
       assert.ok(udp.sent > UDP_RATE && tcp.opened > TCP_RATE, 'something has to be sent')
       const lost = udp.lost - udp.unread - (await unread()) + before
       const history = historyOf(watch.records(), address, from, until)
       const cost = { udp, lost, tcp, history, ms }
-      console.log(`  figures: ${sentence(what, cost)}`)
+      console.log(`  figures: ${describeCost(what, cost)}`)
       console.log(`  ${address}: ${historyInWords(history, nameOf)}`)
       return cost
     },
   }
 }
 
-function sentence(what: string, { udp, lost, tcp, history, ms }: Cost): string {
+function describeCost(what: string, { udp, lost, tcp, history, ms }: Cost): string {
   const failed = Object.entries(tcp.failed).map(([why, count]) => `${count} ${why}`)
   return [
     `${what}: ${Math.round(ms)} ms`,
@@ -102,31 +104,31 @@ function sentence(what: string, { udp, lost, tcp, history, ms }: Cost): string {
   ].join('; ')
 }
 
-/** Connections that may be open at the moment of a move: the next node does not know them, and they are reset. */
+/** A move may reset this many connections: those that are open just then, which the new owner does not know. */
 const MAX_RESET = 20
 
-/** No datagram lost, no connection failed; if the address has moved, except for those that were open just then. */
+/** Asserts that no datagram was lost and no connection failed. If the IP has `moved`, a few resets are allowed. */
 export function assertNothingLost({ lost, tcp: { failed } }: Cost, moved = false): void {
   const { ECONNRESET: reset = 0, ...others } = failed
   assert.deepEqual([lost, others], [0, {}], 'datagrams, connections')
   assert.ok(reset <= (moved ? MAX_RESET : 0), `${reset} connections reset`)
 }
 
-/** Nothing lost, and only one node answered ARP for the address, all the time. */
+/** Asserts that nothing was lost, and that exactly one node answered ARP, apart from a short overlap or gap. */
 export function assertAnsweredAlone(cost: Cost): void {
   assertNothingLost(cost, true)
   const { both, silence } = cost.history
-  assert.ok(both <= MAX_BOTH, `two nodes answered for ${both} ms`)
-  assert.ok(silence <= MAX_SILENCE, `nobody answered for ${silence} ms`)
+  assert.ok(both <= MAX_TWO_ANSWERERS_MS, `two nodes answered for ${both} ms`)
+  assert.ok(silence <= MAX_SILENCE_MS, `nobody answered for ${silence} ms`)
 }
 
-/** The same, and no other node announced the address. */
+/** Like `assertAnsweredAlone`, and also asserts that only the answering node sent gratuitous ARP. */
 export function assertMovedAlone(cost: Cost): void {
   assertAnsweredAlone(cost)
   assert.deepEqual(cost.history.strays, [], 'announcements by nodes that do not answer')
 }
 
-/** How long it takes. */
+/** Returns how many milliseconds `act` takes. */
 export async function timed(act: () => Promise<unknown>): Promise<number> {
   const begun = epoch()
   await act()

@@ -1,4 +1,6 @@
-/** A fault, and the time until another node answers: the same for all programs on the nodes. */
+/**
+ * Measures the time from a fault until another node answers. It watches only the wire, so it also suits MetalLB and keepalived.
+ */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { UDP_PORT } from '../cluster/manifests.ts'
 import { epoch } from '../instruments/epoch.ts'
@@ -13,17 +15,20 @@ import { percentile } from './measure.ts'
 
 /** Datagrams a second. */
 export const RATE = 1_000
-const ASK_EVERY = 20 // ms
-const MAX_TAKEOVER = 60_000 // ms
-const MAX_SETTLING = 90_000 // ms
-const PAUSE = 100 // ms
-const MAX_SILENCE = 250 // ms of one that answers
-const HEARD = 300 // ms until clients have learnt from the announcement
-const MAX_PAUSE = 10 // ms; if a meter was late for longer, the time of the fault is unknown
-/** Longer than any interval between signs of life that matters here, so that faults come at any moment of it. */
-const ANY_MOMENT = 1_000 // ms
+const ASK_EVERY_MS = 20
+const MAX_TAKEOVER_MS = 60_000
+const MAX_SETTLING_MS = 90_000
+const POLL_EVERY_MS = 100
+/** An owner counts as settled only if no gap between its answers is this long. */
+const MAX_SILENCE_MS = 250
+/** The client gets this long to act on the new owner's announcement. */
+const CLIENT_LEARNS_MS = 300
+/** If the meter paused for longer before its first lost datagram, the time of the fault is unknown. */
+const MAX_METER_PAUSE_MS = 10
+/** Each fault is delayed at random by up to this time, so that faults hit every phase of a heartbeat interval. */
+const FAULT_JITTER_MS = 1_000
 
-/** Nodes that share one address, each with an echo behind it. */
+/** The product under test: nodes that share one address, each with an echo server. */
 export interface Contender {
   readonly lan: Lan
   readonly lifetime: Lifetime
@@ -34,13 +39,16 @@ export interface Contender {
   /** Kills the answering program on the node, or starts it again. */
   kill(node: Host): Promise<unknown>
   start(node: Host): Promise<unknown>
-  /** Before each run, for programs that leave clients with a former node. */
+  /** Points the clients at the present owner before each run, for products that can leave them with a former one. */
   tellClients?(): void
-  /** Ends programs that the end of the lifetime does not end. */
+  /** Stops the programs that `lifetime` does not track. */
   end?(): Promise<unknown>
 }
 
-/** Causes the fault on the owner. Its time counts if no datagram is lost: a node's kernel forwards without its speaker. */
+/**
+ * Causes a fault on the owner, and returns the function that ends it. A fault normally begins with the first lost datagram. One
+ * that loses none, such as a killed speaker whose kernel keeps forwarding, must return its time as `at`.
+ */
 export type TakeoverFault = (
   contender: Contender,
   owner: Host,
@@ -89,65 +97,70 @@ export interface TakeoverRun {
   readonly both: number
 }
 
-/** The faults hit the owner in turn, when one node alone has answered for `settled` milliseconds. A void run is a sentence. */
+/** Yields one result for each run, or the reason why the run is void. Each run hits the present owner with the next fault. */
 export async function* takeovers(
   contender: Contender,
   faults: readonly TakeoverFault[],
   { runs, settled }: TakeoverSeries,
 ): AsyncGenerator<TakeoverRun | string> {
   const { lan, lifetime, address } = contender
-  const watch = await watchArp(lan.watcher, [address], ASK_EVERY, lifetime)
+  const watch = await watchArp(lan.watcher, [address], ASK_EVERY_MS, lifetime)
   const meter = await startMeter(lan.client, { address, port: UDP_PORT, rate: RATE }, lifetime)
   let owner = await ownerAlone(watch, contender, settled)
   for (let run = 0; run < runs; run++) {
     const fault = faults[run % faults.length] ?? fail('no fault')
     contender.tellClients?.()
     void meter.lap() // losses while the nodes settled belong to no run
-    await sleep(Math.random() * ANY_MOMENT)
+    await sleep(Math.random() * FAULT_JITTER_MS)
     const begun = epoch()
     const { at, end } = await fault(contender, owner)
     const isTaken = (c: Claim) => c.ip === address && c.at > begun && c.kind !== 'question' && c.mac !== owner.mac
-    const frame = await watch.waitFor(isTaken, 'another node to answer', MAX_TAKEOVER).catch(() => undefined)
-    await sleep(HEARD)
-    const { outage, unread } = await meter.lap() // kernels keep datagrams for a neighbour that is away, and deliver them after the end
+    const frame = await watch.waitFor(isTaken, 'another node to answer', MAX_TAKEOVER_MS).catch(() => undefined)
+    await sleep(CLIENT_LEARNS_MS)
+    // The lap ends before the fault does, because the kernel queues datagrams for an absent neighbour and delivers them later.
+    const { outage, unread } = await meter.lap()
     await end()
     owner = await ownerAlone(watch, contender, settled)
-    const zero = timeOfFault({ outage, unread }, begun, at)
-    if (typeof zero === 'string') yield zero
+    const faultAt = timeOfFault({ outage, unread }, begun, at)
+    if (typeof faultAt === 'string') yield faultAt
     else
       yield {
-        frame: frame && frame.at - zero,
-        datagram: outage?.until && outage.until - zero,
+        frame: frame && frame.at - faultAt,
+        datagram: outage?.until && outage.until - faultAt,
         lost: outage?.lost ?? 0,
         both: historyOf(watch.records(), address, begun, epoch()).both,
       }
   }
 }
 
-/** `at`, or the time of the first lost datagram; a sentence if that is not known. `begun`: the fault came later. */
+/**
+ * Returns when the fault struck: `at`, or else the time of the first lost datagram. If the measurement cannot be trusted, it
+ * returns the reason. `begun` is a time just before the fault.
+ */
 export function timeOfFault(
   { outage, unread }: { readonly outage?: Outage | undefined; readonly unread: number },
   begun: number,
   at?: number,
 ): number | string {
-  const zero = at ?? outage?.from
-  if (zero === undefined || zero < begun) return 'no datagram was lost, or one before the fault'
-  if (at === undefined && outage !== undefined && outage.pause > MAX_PAUSE) return `the meter was late by ${outage.pause} ms`
-  return unread > 0 ? `the meter has not read ${unread} datagrams` : zero
+  const faultAt = at ?? outage?.from
+  if (faultAt === undefined || faultAt < begun) return 'no datagram was lost, or one before the fault'
+  if (at === undefined && outage !== undefined && outage.pause > MAX_METER_PAUSE_MS)
+    return `the meter was late by ${outage.pause} ms`
+  return unread > 0 ? `the meter has not read ${unread} datagrams` : faultAt
 }
 
-/** Each run is printed. */
+/** Repeats one fault, prints each run, and summarizes the valid ones. */
 export async function measureTakeovers(contender: Contender, fault: TakeoverFault, series: TakeoverSeries): Promise<Result> {
-  const good: TakeoverRun[] = []
+  const validRuns: TakeoverRun[] = []
   for await (const run of takeovers(contender, [fault], series)) {
-    if (typeof run !== 'string') good.push(run)
+    if (typeof run !== 'string') validRuns.push(run)
     console.log(`  ${typeof run === 'string' ? `void: ${run}` : inWords(run)}`)
   }
-  if (good.length === 0) return { void: series.runs, figures: 'none' }
-  const outages = good.map(({ frame, datagram }) => datagram ?? frame ?? Number.POSITIVE_INFINITY)
+  if (validRuns.length === 0) return { void: series.runs, figures: 'none' }
+  const outages = validRuns.map(({ frame, datagram }) => datagram ?? frame ?? Number.POSITIVE_INFINITY)
   return {
-    void: series.runs - good.length,
-    figures: summary(good),
+    void: series.runs - validRuns.length,
+    figures: summary(validRuns),
     medianMs: percentile(outages, 0.5),
     worstMs: Math.max(...outages),
   }
@@ -171,22 +184,22 @@ function summary(runs: readonly TakeoverRun[]): string {
 
 const seconds = (ms: number) => (Number.isFinite(ms) ? `${(ms / 1_000).toFixed(3)} s` : 'never')
 
-/** The node that alone has answered for so long. */
+/** Waits until one node alone has answered for `ms`, and returns it. */
 export async function ownerAlone(
   watch: ArpWatch,
   { lan, address }: Pick<Contender, 'lan' | 'address'>,
   ms: number,
 ): Promise<Host> {
-  const deadline = epoch() + MAX_SETTLING
-  for (let from = epoch(); epoch() < deadline; await sleep(PAUSE)) {
+  const deadline = epoch() + MAX_SETTLING_MS
+  for (let from = epoch(); epoch() < deadline; await sleep(POLL_EVERY_MS)) {
     const until = epoch()
     if (until < from + ms) continue
     const { owners, silence } = historyOf(watch.records(), address, until - ms, until)
     const [first, ...others] = new Set(owners.map(({ mac }) => mac))
-    if (first !== undefined && others.length === 0 && silence < MAX_SILENCE)
+    if (first !== undefined && others.length === 0 && silence < MAX_SILENCE_MS)
       return lan.nodes.find(({ mac }) => mac === first) ?? fail(`a stranger answers: ${first}`)
   }
-  return fail(`not within ${MAX_SETTLING / 1_000} s: one node alone to answer for ${address}`)
+  return fail(`not within ${MAX_SETTLING_MS / 1_000} s: one node alone to answer for ${address}`)
 }
 
 function fail(why: string): never {

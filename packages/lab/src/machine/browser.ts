@@ -12,7 +12,7 @@ const CLARION = join(import.meta.dirname, '..', '..', '..', '..', 'dist', 'clari
 /** Installs Chromium if it can, or says in one sentence that it is missing. */
 export const whyNoBrowser = (): string | undefined => ensure([{ command: 'chromium', apt: 'chromium' }], console.error)
 
-/** A browser calls its maker's hosts by itself, so this process must be in a network namespace without a way out. */
+/** Starts Chromium. It throws unless this network namespace is isolated, because a browser contacts its vendor unasked. */
 export async function openBrowser(): Promise<Browser> {
   assertIsolated()
   const { chromium } = await import('playwright-core')

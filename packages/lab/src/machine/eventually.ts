@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 
 type Found<T> = T | false | undefined
 
-/** For states without events: calls the function until it finds something, and returns that. */
+/** Polls `find` until it returns a truthy value, or fails after `within` ms. Use it only where no event can be awaited. */
 export async function eventually<T>(
   what: string,
   find: () => Found<T> | Promise<Found<T>>,

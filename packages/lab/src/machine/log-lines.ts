@@ -8,38 +8,38 @@ export interface LogLine {
 
 /** The options for waiting for a line. */
 export interface Wait {
-  /** The expected line, in words, for the failure. */
+  /** A description of the expected line, for the error message. */
   readonly what: string
-  /** Milliseconds. */
+  /** The timeout in milliseconds. */
   readonly within: number
-  /** Only lines from this one on; from `mark()`. Without it, old lines count too. */
+  /** The index of the first line that counts, from `mark()`. By default all earlier lines count. */
   readonly since?: number
 }
 
-/** All lines of a program, also the future ones. */
+/** Collects a program's output as lines, and lets tests wait for a certain line. */
 export class LogLines {
   readonly lines: LogLine[] = []
   readonly #name: string
   readonly #waiters = new Set<() => void>()
   #ended: string | undefined
-  #rest = ''
+  #partialLine = ''
 
-  /** `name` is the program's, for failures. */
+  /** `name` identifies the program in error messages. */
   constructor(name: string) {
     this.#name = name
   }
 
   /** Accepts output in pieces of any size. */
   feed(piece: string, at: number): void {
-    const texts = (this.#rest + piece).split('\n')
-    this.#rest = texts.pop() ?? ''
+    const texts = (this.#partialLine + piece).split('\n')
+    this.#partialLine = texts.pop() ?? ''
     for (const text of texts) if (text !== '') this.lines.push({ at, text, fields: fieldsOf(text) })
     this.#wake()
   }
 
   /** No line will come any more; waiting callers get the reason `how`. */
   end(how: string): void {
-    this.feed(this.#rest === '' ? '' : '\n', this.lines.at(-1)?.at ?? 0)
+    this.feed(this.#partialLine === '' ? '' : '\n', this.lines.at(-1)?.at ?? 0)
     this.#ended = how
     this.#wake()
   }
@@ -57,11 +57,11 @@ export class LogLines {
     let next = since
     return new Promise((resolve, reject) => {
       const settle = (settled: () => void) => {
-        this.#waiters.delete(look)
+        this.#waiters.delete(checkNewLines)
         clearTimeout(timer)
         settled()
       }
-      const look = () => {
+      const checkNewLines = () => {
         for (; next < this.lines.length; next++) {
           const line = this.lines[next]
           if (line !== undefined && wanted(line)) return settle(() => resolve(line))
@@ -70,18 +70,18 @@ export class LogLines {
         if (ended !== undefined) settle(() => reject(this.#failure(`it ${ended} before`, what, since)))
       }
       const timer = setTimeout(() => settle(() => reject(this.#failure(`not within ${within} ms`, what, since))), within)
-      this.#waiters.add(look)
-      look()
+      this.#waiters.add(checkNewLines)
+      checkNewLines()
     })
   }
 
-  /** The first line with this message, the usual case of `waitFor`. */
+  /** Waits for the first line whose field `msg` is this message, and whose fields pass `also`. */
   message(msg: string, wait: Omit<Wait, 'what'>, also: (fields: LogLine['fields']) => boolean = () => true): Promise<LogLine> {
     return this.waitFor((line) => line.fields.msg === msg && also(line.fields), { what: `"${msg}"`, ...wait })
   }
 
   #wake() {
-    for (const look of [...this.#waiters]) look()
+    for (const checkNewLines of [...this.#waiters]) checkNewLines()
   }
 
   #failure(how: string, what: string, since: number): Error {

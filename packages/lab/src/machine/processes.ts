@@ -5,20 +5,22 @@ import type { Lifetime } from './lifetime.ts'
 import { LogLines } from './log-lines.ts'
 import { SYSTEM_ENV, succeeds } from './run.ts'
 
-/** These nodes have no kube-proxy, and a test must not depend on how long ago this machine has booted. */
+/**
+ * Lab nodes have no kube-proxy. A speaker would wait for it on a recently booted machine, so tests would depend on the uptime.
+ */
 const WITHOUT_PROXY = { CLARION_WAIT_FOR_PROXY: 'false' }
 
 export interface Start {
-  /** Its name in failures. */
+  /** The program's name in error messages. */
   readonly name: string
-  /** Its host; without one it runs outside the LAN. */
+  /** The host in whose network namespace the program runs. By default it runs in ours. */
   readonly host?: Pick<Host, 'ns'>
-  /** Words before the command, if it must run inside more than a network namespace. */
+  /** A command prefix, such as `unshare …`, for a program that needs more than a network namespace. */
   readonly inside?: readonly string[]
   readonly command: string
   readonly args: readonly string[]
   readonly env?: NodeJS.ProcessEnv
-  /** For meters, never for measured programs: real-time priority, if it is allowed. */
+  /** Requests real-time priority, if that is allowed. Use it for meters, and never for the programs that they measure. */
   readonly urgent?: boolean
 }
 
@@ -26,30 +28,32 @@ export interface Start {
 export interface Program {
   readonly name: string
   readonly pid: number
-  /** Its standard output, and separately its complaints. */
+  /** The lines of stdout. `complaints` has those of stderr. */
   readonly log: LogLines
   readonly complaints: LogLines
   /** Resolves when it has ended: `ended with code 0`, `was killed by SIGKILL`. */
   readonly ended: Promise<string>
+  /** Writes a line to the program's stdin. */
   tell(line: string): void
   signal(signal: NodeJS.Signals): void
-  /** Sends SIGTERM, and SIGKILL after `grace` milliseconds. Resolves with the way of its end. */
+  /** Sends SIGTERM, and SIGKILL after `grace` milliseconds. Resolves like `ended`. */
   stop(grace?: number): Promise<string>
-  /** The power switch: SIGKILL. */
+  /** Sends SIGKILL. Resolves like `ended`. */
   kill(): Promise<string>
 }
 
 let mayBeUrgent: boolean | undefined
 
-/** Whether meters get real-time priority here; stands beside their figures. */
+/** Whether this machine lets meters run with real-time priority. */
 export function metersAreUrgent(): boolean {
   mayBeUrgent ??= succeeds('chrt', ['--rr', '50', 'true'])
   return mayBeUrgent
 }
 
 /**
- * V8's main thread spins while it waits for the threads that collect garbage. With real-time priority it keeps them from running, and one
- * such program on each core stops the whole machine. So Node collects on its main thread, and threads of equal priority take turns.
+ * Prefixes a command for real-time priority. V8's main thread spins while it waits for its GC threads, and at that priority it
+ * would starve them: one such program on each core freezes the machine. So Node collects on its main thread, and the policy is
+ * round-robin.
  */
 function urgently(command: string): readonly string[] {
   if (!metersAreUrgent()) return [command]
@@ -76,13 +80,13 @@ export function start(
   child.stderr.setEncoding('utf8').on('data', (piece: string) => complaints.feed(piece, epoch()))
   child.stdin.on('error', () => {}) // it ended before it had read everything: `ended` reports it
 
-  let over = false
+  let hasExited = false
   const forget = lifetime.onEnd(() => {
-    if (!over) process.kill(pid, 'SIGKILL')
+    if (!hasExited) process.kill(pid, 'SIGKILL')
   })
   const ended = new Promise<string>((resolve) => {
     child.once('exit', () => {
-      over = true
+      hasExited = true
     })
     child.once('close', (code, signal) => {
       const how = signal === null ? `ended with code ${code}` : `was killed by ${signal}`
@@ -96,7 +100,7 @@ export function start(
       resolve(how)
     })
   })
-  const signal = (s: NodeJS.Signals) => void (over || process.kill(pid, s))
+  const signal = (s: NodeJS.Signals) => void (hasExited || process.kill(pid, s))
   return {
     name,
     pid,
@@ -117,7 +121,9 @@ export function start(
   }
 }
 
-/** A program that should end by itself: returns its end and its one sentence. Throws if it printed more or less. */
+/**
+ * Awaits a program that refuses to start, and returns how it ended and its message. Throws unless stderr has exactly one line.
+ */
 export async function refusal(program: Program): Promise<{ readonly how: string; readonly sentence: string }> {
   const how = await program.ended
   const said = program.complaints.lines.map(({ text }) => text)

@@ -6,7 +6,7 @@ import { SYSTEM_ENV, succeeds } from './run.ts'
 export interface Requirement {
   readonly command: string
   readonly apt: string
-  /** A text in its --help that another program of this name does not have. */
+  /** A text in the program's --help, to tell it from another program of the same name. */
   readonly says?: string
 }
 
@@ -28,13 +28,13 @@ export const TSHARK: Requirement = { command: 'tshark', apt: 'tshark' }
 export const IPVSADM: Requirement = { command: 'ipvsadm', apt: 'ipvsadm' }
 export const OPEN_VSWITCH: Requirement = { command: 'ovs-vsctl', apt: 'openvswitch-switch' }
 
-/** The machine's functions; a test passes its own. */
+/** The operations on the machine that `ensure` needs. A test can replace them. */
 export interface TestMachine {
   has(command: string): boolean
   /** The output of `command --help`. */
   helpOf(command: string): string
   isRoot(): boolean
-  /** Returns the last words of apt-get if it failed. */
+  /** Installs Debian packages. On failure it returns the end of apt-get's output. */
   install(packages: readonly string[]): string | undefined
 }
 
@@ -50,13 +50,13 @@ export function ensure(
   if (missing.length === 0) return undefined
   const packages = [...new Set(missing.map((need) => need.apt))]
   const names = missing.map(({ command }) => (machine.has(command) ? `${command} (another program has this name)` : command))
-  const sentence = `Missing on this machine: ${names.join(', ')} (Debian: apt-get install ${packages.join(' ')}).`
+  const message = `Missing on this machine: ${names.join(', ')} (Debian: apt-get install ${packages.join(' ')}).`
   const wouldReplace = missing.some(({ command }) => machine.has(command))
-  if (wouldReplace || !machine.isRoot() || !machine.has('apt-get')) return sentence
+  if (wouldReplace || !machine.isRoot() || !machine.has('apt-get')) return message
   progress(`Installing ${packages.join(', ')} …`)
   const failure = machine.install(packages)
-  if (failure !== undefined) return `${sentence} Installing them failed: ${failure}`
-  return missing.every(isThere) ? undefined : sentence
+  if (failure !== undefined) return `${message} Installing them failed: ${failure}`
+  return missing.every(isThere) ? undefined : message
 }
 
 export const thisMachine: TestMachine = {

@@ -3,14 +3,14 @@ import { readdirSync, readFileSync } from 'node:fs'
 
 type Running = { readonly pid: number }
 
-const TICKS = 100 // a second (man 5 proc)
+const TICKS_PER_SECOND = 100 // proc(5)
 /** The name of the thread that answers and sends heartbeats. */
 const FAST = 'fast'
 
 export const residentMegabytes = (program: Running): number => readMegabytes(program, 'VmRSS')
 /** The highest resident memory since the start. */
 export const peakMegabytes = (program: Running): number => readMegabytes(program, 'VmHWM')
-/** Resident memory without mapped files: all processes of a browser share its code. */
+/** Resident memory without mapped files. It can be summed over processes that share their code, such as a browser's. */
 export const privateMegabytes = (program: Running): number => readMegabytes(program, 'RssAnon')
 
 const readMegabytes = (program: Running, field: string): number => Math.round(exactMegabytes(program, field))
@@ -25,10 +25,10 @@ export function exactMegabytes({ pid }: Running, field: string): number {
 export function cpuSeconds({ pid }: Running, thread?: string): number {
   const file = thread === undefined ? `/proc/${pid}/stat` : `/proc/${pid}/task/${thread}/stat`
   const fields = readFileSync(file, 'utf8').split(') ')[1]?.split(' ') ?? []
-  return (Number(fields[11]) + Number(fields[12])) / TICKS // utime and stime
+  return (Number(fields[11]) + Number(fields[12])) / TICKS_PER_SECOND // utime and stime
 }
 
-/** Milliseconds of CPU time of its present threads, finer than a tick. */
+/** The CPU time of a program's living threads, in ms. It is more precise than `cpuSeconds`, which counts ticks. */
 export function exactCpuMs({ pid }: Running): number {
   const nanosOf = (thread: string) => Number.parseInt(readFileSync(`/proc/${pid}/task/${thread}/schedstat`, 'utf8'), 10)
   return readdirSync(`/proc/${pid}/task`).reduce((sum, thread) => sum + nanosOf(thread), 0) / 1e6

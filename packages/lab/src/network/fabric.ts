@@ -20,7 +20,9 @@ export interface Leaf {
 const [NODE_VNI, FAR_VNI] = [10, 20]
 const vtepOf = (leaf: number): string => `203.0.113.${leaf}`
 
-/** Resolves when each leaf floods to all others. By default each node is a rack. */
+/**
+ * Builds the fabric, and resolves when each leaf has learnt all others as flood targets. By default each node is its own rack.
+ */
 export async function buildFabric(
   lan: Lan,
   lifetime: Lifetime,

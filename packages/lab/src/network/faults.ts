@@ -6,7 +6,7 @@ import type { Host, Lan } from './topology.ts'
 export type Mend = () => number
 
 export interface Faults {
-  /** Both ends lose the carrier, on all of them at once. */
+  /** Takes the carrier from both ends of these hosts' cables, all at once. */
   pullCable(...hosts: readonly Host[]): void
   plugCable(host: Host): void
   /** The switch forwards nothing from or to the host: its carrier stays. */
@@ -23,7 +23,7 @@ export interface Faults {
   loseArp(from?: Host): Mend
   /** ARP sent by the host is lost if it names another sender than the host's MAC. */
   inspectArp(from: Host): Mend
-  /** Share of the frames sent by the host that is lost, in percent (whole numbers). */
+  /** Drops this share of the host's frames at random. `percent` must be a whole number. */
   lose(from: Host, percent: number): Mend
   /** Frames that match one of these rules of nftables are lost. */
   drop(...rules: readonly string[]): Mend
@@ -36,17 +36,17 @@ export interface Faults {
 const GOSSIP_PORT = 7946
 const quoted = (hosts: readonly Host[]) => `{ ${hosts.map((h) => `"${h.port}"`).join(', ')} }`
 
-/** A number for the whole process: several clusters may share a switch. */
-let count = 0
+/** Numbers the nftables tables. It is global, because several clusters may share a switch. */
+let tableCount = 0
 
 const packetsIn = (counter: string) => Number(/packets (\d+)/.exec(counter)?.[1] ?? Number.NaN)
 
 export function faultsOf(lan: Lan): Faults {
   const nft = (script: string) => run('ip', ['netns', 'exec', lan.switchNs, 'nft', '-f', '-'], script)
-  const open = new Set<Mend>()
+  const activeFaults = new Set<Mend>()
   /** One table per fault, so that ending it is deleting the table. */
   const drop = (...rules: readonly string[]): Mend => {
-    const table = `fault${++count}`
+    const table = `fault${++tableCount}`
     const lines = rules.map((rule) => `    ${rule} counter name lost drop`)
     const chain = `  chain cut {\n    type filter hook forward priority 0;\n${lines.join('\n')}\n  }`
     nft(`table bridge ${table} {\n  counter lost {\n  }\n${chain}\n}\n`)
@@ -56,10 +56,10 @@ export function faultsOf(lan: Lan): Faults {
       nft(`flush chain bridge ${table} cut\n`) // the fault ends here, and its count too
       lost = packetsIn(nft(`list counter bridge ${table} lost\n`))
       nft(`delete table bridge ${table}\n`)
-      open.delete(mend)
+      activeFaults.delete(mend)
       return lost
     }
-    open.add(mend)
+    activeFaults.add(mend)
     return mend
   }
   const cables = (hosts: readonly Host[], state: 'up' | 'down') =>
@@ -85,6 +85,6 @@ export function faultsOf(lan: Lan): Faults {
     lose: (from, percent) => drop(`iifname "${from.port}" numgen random mod 100 < ${percent}`),
     drop,
     forgetNeighbours: (host) => void run('ip', ['-n', host.ns, 'neigh', 'flush', 'all']),
-    mendAll: () => [...open].forEach((mend) => void mend()),
+    mendAll: () => [...activeFaults].forEach((mend) => void mend()),
   }
 }

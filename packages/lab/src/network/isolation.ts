@@ -32,7 +32,7 @@ export function assertIsolated(): void {
   )
 }
 
-/** Says in one sentence why this user cannot make a network namespace, or returns undefined. */
+/** Returns why this user cannot make a network namespace, or undefined if they can. */
 export function whyNoIsolation(): string | undefined {
   const missing = ensure(LAB_NEEDS, console.error)
   if (missing !== undefined) return missing

@@ -17,8 +17,8 @@ const hasProcesses = (ns: string): boolean =>
   spawnSync('ip', ['netns', 'pids', ns], { encoding: 'utf8', env: SYSTEM_ENV }).stdout.trim() !== ''
 
 /**
- * Removes the namespaces of a killed run with this prefix: only with our names, only if their run is gone, and only without processes in
- * them. Returns the removed names.
+ * Removes the namespaces that a killed run with this prefix has left, and returns their names. A namespace stays if its creator
+ * still runs, or if it has processes.
  */
 export function removeLeftovers(prefix: string): readonly string[] {
   const ours = new RegExp(`^${prefix}-(\\d+)-`)

@@ -2,7 +2,9 @@ import { spawn, spawnSync } from 'node:child_process'
 import { constants } from 'node:os'
 import { SYSTEM_ENV } from '../machine/run.ts'
 
-/** The way to namespaces on this machine, and its reason in one sentence. */
+/**
+ * How this process can make network namespaces: as root, inside a user namespace, or not at all. `why` explains it to the user.
+ */
 export interface Privileges {
   readonly kind: 'root' | 'userns' | 'none'
   readonly why: string
@@ -12,39 +14,39 @@ export interface Privileges {
 const INSIDE = 'CLARION_LAB_USERNS'
 
 /**
- * A mount namespace of our own with an empty /run/netns, because the real one belongs to the real root. If that folder does not exist yet,
- * the whole of /run becomes ours.
+ * A shell command that mounts an empty /run/netns, because only the real root may write to the real one. If that folder does not
+ * exist, it mounts an empty /run. It must run in a private mount namespace.
  */
 const OWN_RUN_NETNS = 'mount -t tmpfs lab /run/netns 2>/dev/null || { mount -t tmpfs lab /run && mkdir /run/netns; }'
 const UNSHARE = ['--user', '--map-root-user', '--net', '--mount', '--']
-/** All operations of the lab on a namespace, tried once. */
+/** A shell command that creates, enters and deletes a network namespace. */
 const TRY =
   'ip netns add clarion-try && ip netns exec clarion-try ip link set lo up; code=$?; ip netns del clarion-try; exit $code'
 
-function trial(command: string, args: readonly string[]): string | undefined {
+function whyCommandFails(command: string, args: readonly string[]): string | undefined {
   const { status, stderr, error } = spawnSync(command, args, { encoding: 'utf8', timeout: 10_000, env: SYSTEM_ENV })
   if (status === 0) return undefined
   return (stderr?.trim().split('\n')[0] || error?.message) ?? `${command} ended with ${status}`
 }
 
-/** Finds out by trying, in a namespace that is deleted afterwards. Needs `ip`. */
+/** Finds the privileges by trying to make a namespace, first directly and then in a user namespace. It needs `ip`. */
 export function findPrivileges(): Privileges {
-  const direct = trial('unshare', ['--net', '--mount', 'sh', '-c', `${OWN_RUN_NETNS}; ${TRY}`])
+  const direct = whyCommandFails('unshare', ['--net', '--mount', 'sh', '-c', `${OWN_RUN_NETNS}; ${TRY}`])
   if (direct === undefined) {
     return process.env[INSIDE] === undefined
       ? { kind: 'root', why: 'running as root' }
       : { kind: 'userns', why: 'running inside a user namespace of its own' }
   }
-  const inside = trial('unshare', [...UNSHARE, 'sh', '-c', `${OWN_RUN_NETNS}; ${TRY}`])
+  const inside = whyCommandFails('unshare', [...UNSHARE, 'sh', '-c', `${OWN_RUN_NETNS}; ${TRY}`])
   if (inside === undefined) return { kind: 'userns', why: 'without root, but this kernel grants user namespaces' }
   return { kind: 'none', why: `neither network namespaces (${direct}) nor user namespaces (${inside}) are allowed here` }
 }
 
-/** This very process can make the lab's namespaces: it is root, or already inside the user namespace. */
+/** Whether this process can make namespaces without a restart: it is root, or already inside a user namespace. */
 export const canMakeNamespaces = (privileges: Privileges): boolean =>
   privileges.kind === 'root' || (privileges.kind === 'userns' && process.env[INSIDE] !== undefined)
 
-/** The surroundings of a command: words before it, and further environment. */
+/** A command prefix, and the environment variables that go with it. */
 export interface Surroundings {
   readonly words: readonly string[]
   readonly env: NodeJS.ProcessEnv

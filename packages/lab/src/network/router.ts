@@ -10,14 +10,14 @@ const ENTRY_LASTS_S = 4 * 3_600
 export interface LanRouter {
   readonly ns: string
   readonly client: Host
-  /** From now on it learns only from requests for its own address, and from the answers to its own requests. */
+  /** Makes the router ignore gratuitous ARP and unsolicited NAs. It then learns only from packets that are meant for itself. */
   dropAnnouncements(): void
   limitArp(perSecond: number): void
   /** Returns the MAC of each address in its table for the LAN. */
   readNeighbours(): ReadonlyMap<string, string>
 }
 
-/** It becomes the gateway of all nodes, in IPv6 by a link-local address. */
+/** Adds a router, and makes it the default gateway of all nodes. In IPv6 they reach it at fe80::1. */
 export function addRouter(lan: Lan, lifetime: Lifetime): LanRouter {
   const ns = addNamespace(lan, 'gw', lifetime)
   ipBatch(lan.switchNs, [`link add p-gw master br0 up type veth peer name eth0 netns ${ns}`])
@@ -51,10 +51,10 @@ export function addRouter(lan: Lan, lifetime: Lifetime): LanRouter {
 
 interface ClientPlace {
   readonly name: string
-  /** Its addresses end in these two digits. */
+  /** The two digits in which the client's MAC and IPs end. */
   readonly number: number
   readonly subnet: LanPrefixes
-  /** The other end of its cable is in this namespace. */
+  /** The namespace of the router or leaf that the client is plugged into. */
   readonly behind: string
 }
 

@@ -26,7 +26,7 @@ export interface LanPrefixes {
   /** The first 24 bits of the LAN's IPv4 addresses, and the first 64 of its IPv6 addresses. */
   readonly ipv4: string
   readonly ipv6: string
-  /** Addresses without an owner until a speaker answers for them; inside the LAN, so that the client uses ARP or NDP for them. */
+  /** The CIDRs for Service IPs. Every node accepts packets for them, but no kernel answers ARP or NDP for them. */
   readonly pools: readonly string[]
 }
 
@@ -53,8 +53,8 @@ export interface Lan {
   readonly nodes: readonly Host[]
   readonly client: Host
   /**
-   * The machine that sends requests for addresses all the time. It is not the client: a kernel learns from answers, and the client must
-   * learn from announcements.
+   * The host that polls Service IPs by ARP. The client cannot do that: its kernel would learn from the answers, and hide a
+   * missing gratuitous ARP.
    */
   readonly watcher: Host
   readonly others: readonly Host[]
@@ -62,7 +62,7 @@ export interface Lan {
   readonly switchNs: string
   /** The node of that name; throws if there is none. */
   node(name: string): Host
-  /** Removes everything. The starter of processes in the namespaces must end them. */
+  /** Removes the namespaces. It does not stop the processes in them. */
   destroy(): void
 }
 
@@ -170,12 +170,12 @@ export function addNamespace({ switchNs }: Lan, name: string, lifetime: Lifetime
   return ns
 }
 
-/** Bits of the cluster network's addresses, which are for documentation too. */
+/** The first 24 bits of the cluster network's addresses (TEST-NET-2 of RFC 5737). */
 const CLUSTER_NETWORK = '198.51.100'
 
 /**
- * A second switch, with a cable to eth1 of each node: the network between the nodes, while the LAN is for clients. Returns the nodes from
- * the view of that network: the same machines, with another address and port.
+ * Adds a network between the nodes, on eth1 and a second switch, so that the LAN is only for clients. Returns the same nodes with
+ * their MAC, IPv4 address and port on that network.
  */
 export function addClusterNetwork({ nodes, switchNs }: Lan): readonly Host[] {
   ipBatch(switchNs, ['link add br1 type bridge stp_state 0 forward_delay 0 mcast_snooping 0', 'link set br1 up'])

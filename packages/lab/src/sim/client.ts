@@ -1,4 +1,4 @@
-/** A machine on the LAN that records every claim of an address, and sends requests for addresses all the time. */
+/** A simulated client, which polls addresses by ARP and records which MAC claims each. */
 import type { Mac } from '@clarion/inet'
 import type { MemoryLan } from '@clarion/link/net'
 import type { Clock } from '@clarion/program'
@@ -6,7 +6,7 @@ import { aLink } from '../../../link/src/testing/links.ts'
 import { ARP_ETHERTYPE, claimIn, question } from '../instruments/arp-frame.ts'
 import type { Claim } from '../judges/history.ts'
 
-/** A claim, and its LAN. */
+/** An ARP record, with the name of the LAN on which it was heard. */
 export interface Heard extends Claim {
   readonly lan: string
 }
@@ -26,13 +26,13 @@ export function simClient(options: {
   readonly clock: Clock
   readonly everyMs: number
   readonly addresses: () => Iterable<string>
-  /** Milliseconds of real time: each first answer then has the computing time of its node. */
+  /** A real clock in ms. With it, the first answer to each request records how long the speaker computed. */
   readonly stopwatch?: (() => number) | undefined
 }): SimClient {
   const { lans, mac, ip, clock, everyMs, addresses, stopwatch } = options
   const heard: Heard[] = []
   const askedAt = new Map<string, number>()
-  const workFor = ({ kind, ip: address }: Omit<Claim, 'at'>) => {
+  const timingOf = ({ kind, ip: address }: Omit<Claim, 'at'>) => {
     const since = kind === 'answer' ? askedAt.get(address) : undefined
     askedAt.delete(address)
     return since === undefined || stopwatch === undefined ? {} : { micros: Math.round((stopwatch() - since) * 1_000) }
@@ -43,7 +43,7 @@ export function simClient(options: {
       etherType: ARP_ETHERTYPE,
       onFrame({ bytes }) {
         const claim = claimIn(bytes)
-        if (claim !== undefined) heard.push({ ...claim, lan, at: clock.now(), ...workFor(claim) })
+        if (claim !== undefined) heard.push({ ...claim, lan, at: clock.now(), ...timingOf(claim) })
       },
       onDrop: () => {},
       onClosed: () => {},

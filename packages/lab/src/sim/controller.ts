@@ -9,7 +9,7 @@ export interface SimController {
   decisions(): ReadonlyMap<ServiceKey, Decision>
   /** Brings the gauges up to date, as a scrape does. */
   setGauges(): void
-  /** Like SIGKILL and SIGTERM alike: all its state is in the cluster. */
+  /** Ends the controller at once. A graceful stop would be no different here, because all its state is in the cluster. */
   stop(): void
 }
 
@@ -22,7 +22,7 @@ export interface ControllerOptions {
   readonly clock: Leash
   readonly random: () => number
   readonly log: Log
-  /** By default all controllers share theirs. */
+  /** The metrics to report to. By default all simulated controllers share one registry. */
   readonly metrics?: ControllerMetrics | undefined
 }
 

@@ -1,7 +1,7 @@
 /**
- * A cluster in memory: manifests as YAML texts by file name, read by the same code as the folder home's files (so faulty objects give the
- * same faults, and their last valid form stays in use), and a state folder of objects, written by the same code with the same
- * preconditions. It leaves out the disk: files, watches, locks. It imitates no API server.
+ * The folder backend without a disk. Manifests are YAML texts in a map, and the state folder is a map of objects. The real
+ * backend's code reads and writes them, so faults, last valid forms and preconditions behave the same. Files, watches and locks
+ * are left out. For a simulated API server, see api/.
  */
 
 import { createHash } from 'node:crypto'
@@ -48,17 +48,20 @@ export interface SimFolder {
   readonly operatorEvents: readonly RecordOperatorEvent[]
   /** The objects of the state folder by their paths. */
   readonly state: ReadonlyMap<string, PlainObject>
-  /** A person writes a manifest, or removes it (undefined). */
+  /** Writes a manifest as an operator would, or removes it if `text` is undefined. */
   write(file: string, text: string | undefined): void
   read(file: string): string | undefined
-  /** A person writes a state file, or removes it. */
+  /** Writes a state file by hand, bypassing the programs. */
   writeState(path: string, object: PlainObject): void
   removeState(path: string): void
-  /** The port of one program. `before`: gets every effect first; false: the program died with it. */
+  /**
+   * Opens the cluster for one program. `before` sees each effect first. If it returns false, the program counts as crashed: the
+   * effect is not performed, and its promise never settles.
+   */
   open(writer: string, clock: Clock, before?: (effect: Effect) => boolean): Cluster
 }
 
-/** `amend` changes the facts into ones that only an API server can give. */
+/** `amend` can change the parsed manifests, so that a test gets facts that only an API server would deliver. */
 export function simFolder(clock: Clock, amend = (folded: Folded) => folded): SimFolder {
   const reading = readingOf({ namespace: NAMESPACE, speakerSelector: SPEAKERS })
   const live = new LiveFacts()
@@ -75,7 +78,7 @@ export function simFolder(clock: Clock, amend = (folded: Folded) => folded): Sim
     for (const listener of listeners.keys()) listener.add(changes)
   }
 
-  /** Only the controller follows the reports of speakers. */
+  /** Applies a status object of a speaker. Only the controller is notified, because speakers do not watch these. */
   const setReport = (path: string, object: PlainObject | undefined) => {
     const node = nodeOfState(path)
     const changes =

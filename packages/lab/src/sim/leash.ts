@@ -6,10 +6,11 @@ export interface Leash extends Clock {
   run(callback: () => void): void
   pause(): void
   resume(): void
+  /** Drops all further callbacks, as when the program is killed. */
   cut(): void
 }
 
-/** `lateMs` draws the delay of each timer. */
+/** Wraps the shared clock for one program. Each timer with a delay fires `lateMs()` milliseconds late. */
 export function leash(clock: Clock, lateMs: () => number = () => 0): Leash {
   let state: 'running' | 'paused' | 'cut' = 'running'
   const waiting = new Set<() => void>()

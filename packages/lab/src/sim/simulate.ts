@@ -1,11 +1,10 @@
 /**
- * The whole of Clarion in one process, without real time: the controller's real loop, the real announcers, reporter, fast paths, gossip and
- * responders, on a virtual clock, a switch in memory, a gossip network in memory and a folder of manifests in memory, with faults, and a
- * client that receives every ARP frame.
+ * Simulates a whole cluster in one process. The real code of the controller and the speakers runs on a virtual clock, with the
+ * switch, the gossip network and the folder of manifests in memory. A client records the ARP frames.
  *
- * It imitates no kernel and no scheduler: packets take a millisecond, computing takes no time, main thread and worker are one, and every
- * program sees a change of the cluster at once. Its times are those of the protocols alone. A partition here divides the gossip and leaves
- * the LAN whole, which is the worse case: clients hear both sides.
+ * No kernel or scheduler is imitated: packets take a millisecond, computing takes no time, main thread and worker are one, and
+ * every program sees a change of the cluster at once. So measured times are those of the protocols alone. A partition divides the
+ * gossip and leaves the LAN whole, which is the worse case because clients hear both sides.
  */
 import type { ControllerMetrics } from '@clarion/controller'
 import type { Decision, Effect, ServiceKey } from '@clarion/core'
@@ -25,33 +24,33 @@ import { ipOf, type SimSpeaker, startSpeaker } from './speaker.ts'
 export interface SimulationOptions {
   /** Names of the nodes; their speakers do not run yet. */
   readonly nodes: readonly string[]
-  /** Names of the LANs, each the name of a link of every node as well. Default: eth0. Gossip runs over the first. */
+  /** The names of the LANs, by default eth0. Every node has a link of each name, and gossip runs over the first. */
   readonly lans?: readonly string[]
-  /** Names of further links of every node, without a LAN: an overlay's device, which always has a carrier. */
+  /** The names of further links on every node that lead nowhere and always have a carrier, like an overlay device. */
   readonly overlays?: readonly string[]
   readonly seed?: number
   readonly lbClass?: string | undefined
-  /** False switches the heartbeats off, and MetalLB's rule decides. */
+  /** With false, the speakers send no heartbeats, and elect by gossip membership as MetalLB does. */
   readonly heartbeats?: boolean
   /** Further flags of the speakers. */
   readonly args?: readonly string[]
   /** How often the client sends requests for each address. Default: 100 ms. */
   readonly askEveryMs?: number
-  /** Of real time, in milliseconds: the client's records then have the computing time of each answer. */
+  /** A real clock in ms. With it, the client records how long a speaker computed for each answer. */
   readonly stopwatch?: () => number
   readonly onLine?: (line: SimLine) => void
-  /** Each timer of a speaker is so late. */
+  /** Delays the speakers' timers by so many milliseconds, as on a busy node. */
   readonly lateMs?: number
-  /** The programs report here. A test that reads all of their metrics needs its own. */
+  /** The metrics to report to. By default simulations share registries, so a test that reads all series must pass its own. */
   readonly metrics?: { readonly controller: ControllerMetrics; readonly speakers: ReadonlyMap<string, SpeakerMetrics> }
 }
 
 export interface SimNode {
   readonly name: string
   readonly ip: Ip
-  /** On each LAN. */
+  /** The node's MAC on each LAN. */
   readonly macs: ReadonlyMap<string, Mac>
-  /** undefined: none runs. */
+  /** The node's speaker, if one is running. */
   readonly speaker: SimSpeaker | undefined
   /** Whether a cable is in. */
   isPlugged(lan: string): boolean
@@ -72,22 +71,22 @@ export interface Simulation {
   /** Brings the controller's gauges up to date, as a scrape does. */
   setGauges(): void
   startController(): void
-  /** Like a crash: at once. */
+  /** Ends the controller at once, as a crash does. */
   stopController(): void
   /** The controller dies when it is about to do an effect of this kind, without doing it. */
   controllerDiesBefore(effect: Effect['do']): void
   /** `survives` sees each effect of every controller before it is done. If it returns false, the controller dies instead. */
   beforeEachEffect(survives: (effect: Effect) => boolean): void
-  /** Default: with gossip. `ownArgs` replace the flags of the simulation. */
+  /** Starts a node's speaker, by default with gossip. `ownArgs` replace the simulation's `args`. */
   startSpeaker(node: string, gossips?: boolean, ownArgs?: readonly string[]): void
-  /** SIGTERM. Resolves when it has ended, which needs an advancing clock. */
+  /** Stops a speaker as SIGTERM does. The promise resolves only if the caller advances the clock. */
   stopSpeaker(node: string): Promise<void>
-  /** SIGKILL. */
+  /** Ends a speaker at once, as SIGKILL does. */
   killSpeaker(node: string): void
-  /** All cables of a node, or the one on this LAN. */
+  /** Pulls the node's cable on this LAN, or all its cables. */
   pullCable(node: string, lan?: string): void
   plugCable(node: string, lan?: string): void
-  /** Frames of speakers, gossip among them, pass only within the groups; the client receives all of them. */
+  /** Lets heartbeats, ARP and gossip pass between nodes only within each group. The client still hears every node. */
   split(...groups: readonly (readonly string[])[]): void
   /** Gossip passes only within the groups. */
   partition(...groups: readonly (readonly string[])[]): void
@@ -175,7 +174,7 @@ export function simulate({
     return some
   }
 
-  /** Gossip passes between two nodes if their first cables are in and they are in the same group. */
+  /** Updates the gossip network: two nodes are connected if both are plugged into the first LAN and are in the same group. */
   const wireGossip = () => {
     const [first = ''] = lanNames
     const all = [...nodes.values()]
@@ -210,8 +209,8 @@ export function simulate({
     setGauges: () => controller?.setGauges(),
     startController() {
       stopController()
-      const own = leash(clock)
-      const cluster = folder.open('controller', own, (effect) => {
+      const programClock = leash(clock)
+      const cluster = folder.open('controller', programClock, (effect) => {
         if (survives(effect) && effect.do !== deathBefore) return true
         deathBefore = undefined
         stopController()
@@ -220,7 +219,7 @@ export function simulate({
       controller = startController({
         cluster,
         args: classArgs,
-        clock: own,
+        clock: programClock,
         random,
         log: log('controller'),
         metrics: metrics?.controller,
@@ -236,8 +235,8 @@ export function simulate({
     startSpeaker(name, gossips = true, ownArgs = args) {
       const node = nodeNamed(name)
       if (node.speaker !== undefined) throw new Error(`a speaker runs on ${name} already`)
-      const own = leash(clock, () => lateMs)
-      const cluster = folder.open(`speaker-${name}`, own)
+      const programClock = leash(clock, () => lateMs)
+      const cluster = folder.open(`speaker-${name}`, programClock)
       const host = memoryHost([...node.ports.values(), ...node.alwaysUp])
       const transport = memoryTransport(network)
       node.speaker = startSpeaker({
@@ -248,7 +247,7 @@ export function simulate({
         cluster,
         host,
         transport,
-        clock: own,
+        clock: programClock,
         random,
         log: log(`speaker ${name}`),
         metrics: metrics?.speakers.get(name),

@@ -33,14 +33,14 @@ export { rank } from '../../../speaker/src/rank.ts'
 export interface SpeakerOptions {
   readonly node: string
   readonly ip: Ip
-  /** False: memberlist is off. */
+  /** Whether the speaker runs memberlist. */
   readonly gossips: boolean
   /** The command line. Every other flag has the default of the program. */
   readonly args: readonly string[]
   readonly cluster: Cluster
   readonly host: MemoryHost
   readonly transport: TransportFactory
-  /** The way to the BGP router. By default each speaker has a router of its own. */
+  /** The transport to the BGP router. By default each speaker has its own router. */
   readonly router?: BgpTransport | undefined
   readonly clock: Leash
   readonly random: () => number
@@ -48,27 +48,32 @@ export interface SpeakerOptions {
   readonly keep?: MainThreadOptions['keep']
   readonly proxyChecks?: MainThreadOptions['proxyChecks']
   readonly nodeChecks?: MainThreadOptions['nodeChecks']
-  /** The API server is away: the speaker begins with these facts, until the cluster is synced. */
+  /**
+   * The facts that an earlier process has cached. The speaker starts from them, as while the API server is down, until it has
+   * synced.
+   */
   readonly kept?: KeptFacts | undefined
-  /** The configuration that the controller has kept. Held Services are announced by it. */
+  /** The controller's kept configuration, by which Services in a release hold stay announced. */
   readonly formerConfig?: ConfigObjects | undefined
-  /** By default the speaker takes over the emptied metrics of its predecessor, which lack the series that exist from the start. */
+  /**
+   * The metrics to report to. The default is the node's shared registry after a reset, which lacks the series that start at zero.
+   */
   readonly metrics?: SpeakerMetrics | undefined
 }
 
 export interface SimSpeaker {
   readonly decisions: Speaker['decisions']
-  /** The pages `/state` and `/explain`. */
+  /** The state that the speaker serves at `/state` and `/explain`. */
   readonly state: Speaker['state']
   readonly metrics: SpeakerMetrics['registry']
-  /** Refusals of the fast path by reason. */
+  /** How many packets the fast worker has dropped, by reason. */
   drops(): ReadonlyMap<string, number>
   /** Names of the gossip members. */
   members(): readonly string[]
   answering(): ReadonlyMap<Ip, readonly string[]>
-  /** Like SIGTERM. Resolves when it has ended. */
+  /** Stops the speaker as SIGTERM does, and resolves when it has ended. */
   leave(): Promise<void>
-  /** Like SIGKILL: no goodbye, and the kernel closes its sockets. */
+  /** Ends the speaker as SIGKILL does: its sockets close, and it tells no other node. */
   kill(): void
 }
 
@@ -85,7 +90,7 @@ export function startSpeaker(options: SpeakerOptions): SimSpeaker {
     clock,
     random,
     openPacketSocket: host.openPacketSocket,
-    openHeartbeats: heartbeatPorts({ open: host.openPacketSocket, clock, nonce: () => digits(random) }),
+    openHeartbeats: heartbeatPorts({ open: host.openPacketSocket, clock, nonce: () => randomNonce(random) }),
     openLinkCounters: host.openLinkCounters,
     watchLinks: (watch) => host.watchLinks({ ...watch, onChange: (links) => clock.run(() => watch.onChange(links)) }),
     async transport(bind) {
@@ -150,8 +155,8 @@ export function readSpeakerFlags({
   return parsed.values
 }
 
-/** Eight random bytes. */
-const digits = (random: () => number) => Array.from({ length: 16 }, () => Math.floor(random() * 16).toString(16)).join('')
+/** Returns eight random bytes in hexadecimal. */
+const randomNonce = (random: () => number) => Array.from({ length: 16 }, () => Math.floor(random() * 16).toString(16)).join('')
 
 /** Prometheus registries are slow to make, so the speakers of a node share one. */
 const metricsOfNodes = new Map<string, SpeakerMetrics>()
@@ -162,7 +167,7 @@ function emptyMetricsOf(node: string): SpeakerMetrics {
   return metrics
 }
 
-/** An address in the source. */
+/** Parses an IP literal of a test, and throws if it is invalid. */
 export function ipOf(text: string): Ip {
   const ip = parseIp(text)
   if (ip === undefined) throw new RangeError(`no IP address: ${text}`)

@@ -43,13 +43,13 @@ interface Process {
   readonly name: string
   /** Whether it has read the cluster, and all its watches work. */
   isCurrent(): boolean
-  /** Like SIGKILL. */
+  /** Ends the program at once, as SIGKILL does. */
   kill(): void
 }
 
 export interface ControllerProcess extends Process {
   leads(): boolean
-  /** Like SIGTERM: it releases the Lease. */
+  /** Stops the controller as SIGTERM does, so that it releases the Lease. */
   terminate(): void
 }
 

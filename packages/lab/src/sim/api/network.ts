@@ -54,7 +54,7 @@ export class SimApiNetwork {
     this.#options = options
   }
 
-  /** The client runs on its program's clock. */
+  /** Creates a program's API client. It uses that program's clock, so that its timers end when the program is killed. */
   connect(program: string, clock: Clock): ApiClient {
     const credentials = { read: async () => ({ headers: {}, tls: {} }), forget() {} }
     return new ApiClient({

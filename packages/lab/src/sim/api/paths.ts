@@ -4,7 +4,7 @@ import { type PlainObject, textAt } from '@clarion/kinds'
 export interface Target {
   readonly plural: string
   readonly namespace: string | undefined
-  /** It is undefined for a whole collection. */
+  /** The object's name, or undefined for a whole collection. */
   readonly name: string | undefined
   readonly subresource: string | undefined
   readonly query: URLSearchParams
@@ -23,6 +23,7 @@ export function parsePath(path: string): Target {
 }
 
 export function selectorOf({ namespace, query }: Target): Selector {
+  // Splits at the commas outside of parentheses, so that `key in (a,b)` stays one term.
   const labelTerms = query.get('labelSelector')?.split(/,(?![^(]*\))/) ?? []
   const fieldTerms = query.get('fieldSelector')?.split(',') ?? []
   if (namespace !== undefined) fieldTerms.push(`metadata.namespace=${namespace}`)

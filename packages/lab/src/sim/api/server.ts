@@ -10,7 +10,7 @@ import type { Clock } from '@clarion/program'
 import { parsePath, type Selector, selectorOf, type Target } from './paths.ts'
 import { applyPatch, prepareForCreate } from './strategy.ts'
 
-/** `etcdutl snapshot restore --bump-revision` adds so much. */
+/** A restore raises the revision by this much, as `etcdutl snapshot restore --bump-revision` does. */
 const REVISION_BUMP = 1_000_000
 
 export interface ServerRequest {
@@ -49,7 +49,9 @@ export const failure = (status: number, reason: string, message = reason): Serve
   body: { kind: 'Status', code: status, reason, message },
 })
 
-/** The uid in a patch is no precondition, but a field that validation keeps from changing. */
+/**
+ * The answer to a patch with another uid. kube-apiserver takes that for a change of an immutable field, and not for a conflict.
+ */
 const UID_IS_IMMUTABLE: ServerAnswer = {
   status: 422,
   body: { ...failure(422, 'Invalid').body, details: { causes: [{ field: 'metadata.uid' }] } },
@@ -65,7 +67,7 @@ export class SimApiServer {
   #version = 100
   #compactedAt = 0
   #created = 0
-  /** The unread rest of each list. Its index is the token `continue`. */
+  /** The remaining items of each paged list. A `continue` token is an index into this array. */
   readonly #continuations: Listing[] = []
   readonly #listeners = new Set<(write: StoredWrite) => void>()
 
@@ -113,7 +115,7 @@ export class SimApiServer {
     return this.onWrite(report)
   }
 
-  /** Earlier versions cannot be watched any more. */
+  /** Drops the history, as etcd's compaction does. A watch from an earlier version is then refused. */
   compact(): void {
     this.#compactedAt = this.#version
     this.#history = []
@@ -204,7 +206,7 @@ const keyOf = ({ namespace = '', name }: Target): string => `${namespace}/${name
 const atVersion = (object: PlainObject, version: number): PlainObject =>
   mergePatch(object, { metadata: { resourceVersion: String(version) } })
 
-/** An object that is not selected any more counts as deleted. The event then has its former state with the new version. */
+/** Turns a write into a watch event. An object that leaves the selector is DELETED, with its former state and the new version. */
 function eventOf({ version, before, after }: StoredWrite, selects: Selector): PlainObject | undefined {
   const wasSelected = before !== undefined && selects(before)
   if (after !== undefined && selects(after)) return { type: wasSelected ? 'MODIFIED' : 'ADDED', object: after }

@@ -1,4 +1,6 @@
-/** What the API server makes of a new object or a patch before it stores the result: subresources, defaults and generations. */
+/**
+ * Prepares a new or patched object for storage, as kube-apiserver's strategies do: status subresources, defaults and generations.
+ */
 import { isDeepStrictEqual } from 'node:util'
 import { at, isPlainObject, KINDS, mergePatch, type PlainObject, textAt } from '@clarion/kinds'
 import { mergeConditions } from '../../../../kinds/src/kubernetes/service.ts'
@@ -30,7 +32,10 @@ export function applyPatch(target: Target, old: PlainObject, patch: PlainObject,
     : patched
 }
 
-/** The subresource of a built-in kind also takes metadata. A strategic patch merges conditions by their type, and puts new ones first. */
+/**
+ * Applies a patch to the status subresource, which for a built-in kind may also change metadata. A strategic patch merges
+ * conditions by their type, and puts new ones first.
+ */
 function patchStatus({ plural }: Target, old: PlainObject, patch: PlainObject, isStrategic: boolean): PlainObject {
   const { status = {}, metadata = {} } = patch
   if (CUSTOM_RESOURCES.has(plural)) return mergePatch(old, { status })
