@@ -2,7 +2,7 @@ import { type Effect, latestDue, nextDue, type Swim, type SwimEvent, step } from
 import type { Clock } from './clock.ts'
 
 /** An event without its time, which the engine adds. */
-export type Happening = SwimEvent extends infer E ? (E extends SwimEvent ? Omit<E, 'now'> : never) : never
+export type UntimedEvent = SwimEvent extends infer E ? (E extends SwimEvent ? Omit<E, 'now'> : never) : never
 
 const NOT_DUE = Number.POSITIVE_INFINITY
 
@@ -32,9 +32,9 @@ export class Engine {
    * Applies an event, performs its effects, and returns them. If an effect itself feeds an event, the new effects are queued
    * behind the pending ones.
    */
-  feed(happening: Happening): readonly Effect[] {
+  feed(event: UntimedEvent): readonly Effect[] {
     if (this.#isStopped) return []
-    const effects = step(this.#swim, { ...happening, now: this.#clock.now() })
+    const effects = step(this.#swim, { ...event, now: this.#clock.now() })
     for (const effect of effects) this.#pendingEffects.push(effect)
     this.#performEffects()
     this.#scheduleTick()

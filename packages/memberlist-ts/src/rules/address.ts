@@ -30,7 +30,9 @@ export function isUsable(addr: Uint8Array): boolean {
   const bytes = unmapped(addr)
   const first = bytes[0] ?? 0
   if (bytes.every((byte) => byte === 0)) return false
-  return bytes.length === 4 ? first < 224 || (first >= 240 && bytes.some((byte) => byte !== 255)) : first !== 0xff
+  if (bytes.length === 16) return first !== 0xff // ff00::/8 is multicast
+  const isMulticast = first >= 224 && first < 240
+  return !isMulticast && bytes.some((byte) => byte !== 255)
 }
 
 /** Loopback, link-local or a private range of RFC 1918, RFC 6598 or RFC 4193. */

@@ -45,7 +45,11 @@ export function onAlive(swim: Swim, message: Alive, now: number, bootstrap = fal
   }
 
   const node = known ?? addUnknown(swim, alive, now)
-  if (isUs ? alive.Incarnation < node.incarnation : admission !== 'reclaim' && alive.Incarnation <= node.incarnation) return
+  // A message about us is checked even at our present incarnation. A reclaimed name may begin with any incarnation.
+  const isOutdated = isUs
+    ? alive.Incarnation < node.incarnation
+    : admission !== 'reclaim' && alive.Incarnation <= node.incarnation
+  if (isOutdated) return
   swim.suspicions.delete(node.name)
   if (isUs && !bootstrap) {
     if (alive.Incarnation !== node.incarnation || !saysTheSame(alive, node)) refute(swim, node, alive.Incarnation)

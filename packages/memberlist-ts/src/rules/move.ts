@@ -37,7 +37,7 @@ export function isFormerSelf(swim: Swim, entry: PushPullNode): boolean {
 }
 
 /** Returns the entries "alive" and "left" for our former address. They must precede our present entry. */
-export function farewell(swim: Swim, former: PushPullNode): readonly PushPullNode[] {
+export function leaveEntriesFor(swim: Swim, former: PushPullNode): readonly PushPullNode[] {
   const there = { ...former, Incarnation: former.Incarnation + 1, Meta: swim.meta, Vsn: swim.vsn }
   return [
     { ...there, State: ALIVE },
@@ -46,7 +46,7 @@ export function farewell(swim: Swim, former: PushPullNode): readonly PushPullNod
 }
 
 /** Raises our incarnation above that of the entries for our former address, so that our present entry wins. */
-export function outlive(swim: Swim, former: PushPullNode): void {
+export function supersedeFormerSelf(swim: Swim, former: PushPullNode): void {
   const us = swim.table.get(swim.name)
   if (us !== undefined && us.incarnation < former.Incarnation + 2) us.incarnation = nextIncarnation(swim, former.Incarnation + 1)
 }

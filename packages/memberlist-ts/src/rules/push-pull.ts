@@ -1,8 +1,8 @@
 import type { Alive, PushPull, PushPullNode } from '../wire/message.ts'
 import { claimedNode, onAlive, whyUnusable } from './alive.ts'
 import { onDead } from './dead.ts'
-import type { Refusal } from './effects.ts'
-import { farewell, isFormerSelf, outlive } from './move.ts'
+import type { NodeView, Refusal } from './effects.ts'
+import { isFormerSelf, leaveEntriesFor, supersedeFormerSelf } from './move.ts'
 import type { NodeState } from './node-table.ts'
 import { tellAccused } from './refute.ts'
 import { onSuspect } from './suspect.ts'
@@ -25,7 +25,12 @@ export function localState(swim: Swim, join: boolean, userState: Uint8Array, for
     State: STATE_BY_CODE.indexOf(node.state),
     Vsn: node.vsn,
   }))
-  return { type: 'pushPull', Join: join, nodes: former === undefined ? nodes : [...farewell(swim, former), ...nodes], userState }
+  return {
+    type: 'pushPull',
+    Join: join,
+    nodes: former === undefined ? nodes : [...leaveEntriesFor(swim, former), ...nodes],
+    userState,
+  }
 }
 
 /**
@@ -41,15 +46,18 @@ export function onPushPull(swim: Swim, { Join, nodes }: PushPull, now: number): 
   }
   if (!areCompatible([...usable.map(versionsOfEntry), ...swim.table.order.map(versionsOfRecord)])) {
     swim.effects.push({ do: 'refuse-merge', why: 'VersionsDisagree' })
-  } else if (
-    Join &&
-    swim.hooks.vetoMerge(usable.map((entry) => ({ ...claimedNode(aliveFrom(entry)), state: stateOf(entry) ?? 'alive' })))
-  ) {
-    swim.effects.push({ do: 'refuse-merge', why: 'MergeVetoed' })
-  } else {
-    for (const entry of usable) merge(swim, entry, now)
-    swim.effects.push({ do: 'merged' })
+    return
   }
+  if (Join && swim.hooks.vetoMerge(usable.map(viewOfEntry))) {
+    swim.effects.push({ do: 'refuse-merge', why: 'MergeVetoed' })
+    return
+  }
+  for (const entry of usable) merge(swim, entry, now)
+  swim.effects.push({ do: 'merged' })
+}
+
+function viewOfEntry(entry: PushPullNode): NodeView {
+  return { ...claimedNode(aliveFrom(entry)), state: stateOf(entry) ?? 'alive' }
 }
 
 function whyIgnored(entry: PushPullNode): Refusal | undefined {
@@ -64,7 +72,7 @@ function merge(swim: Swim, entry: PushPullNode, now: number): void {
   const state = stateOf(entry)
   const us = Node === swim.name && state === 'dead' ? swim.table.get(Node) : undefined
   if (us !== undefined) tellAccused(swim, us)
-  if (isFormerSelf(swim, entry)) outlive(swim, entry)
+  if (isFormerSelf(swim, entry)) supersedeFormerSelf(swim, entry)
   else if (state === 'alive') onAlive(swim, aliveFrom(entry), now)
   else if (state === 'left') onDead(swim, { type: 'dead', Incarnation, Node, From: Node }, now)
   else onSuspect(swim, { type: 'suspect', Incarnation, Node, From: swim.name }, now)

@@ -23,9 +23,10 @@ export type StreamEnd =
  * the announced counts. Pass the last result's `resume` back, so that a large push/pull is scanned only once.
  */
 export function findStreamEnd(b: Uint8Array, start: number, resume?: StreamPlace): StreamEnd {
-  const found = scanMessage(b, start, resume)
-  const min = 'end' in found ? found.end : 'more' in found ? found.atLeast : 0
-  return min - start > MAX_STREAM_PLAIN ? { drop: 'gossip-stream-too-long' } : found
+  const scan = scanMessage(b, start, resume)
+  if ('drop' in scan) return scan
+  const earliestEnd = 'end' in scan ? scan.end : scan.atLeast
+  return earliestEnd - start > MAX_STREAM_PLAIN ? { drop: 'gossip-stream-too-long' } : scan
 }
 
 function scanMessage(b: Uint8Array, start: number, resume: StreamPlace | undefined): StreamEnd {
