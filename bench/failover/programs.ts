@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { secretObject } from '@clarion/lab/bgp/objects'
 import { prepareCluster, type ServiceIps, waitForMembers, writeServices } from '@clarion/lab/cluster/announce-services'
 import { NAMESPACE, SPEAKER_LABELS } from '@clarion/lab/cluster/manifests'
-import { DIST, OWN_SHARE } from '@clarion/lab/cluster/programs'
+import { DIST, OWN_CPU_SHARE } from '@clarion/lab/cluster/programs'
 import type { Lifetime } from '@clarion/lab/machine/lifetime'
 import { nodeProgram, start } from '@clarion/lab/machine/processes'
 import { DOCUMENTATION, type Lan } from '@clarion/lab/network/topology'
@@ -67,7 +67,7 @@ export const CLARION_AT_API_SERVER: Program = {
     const common = ['--kubeconfig', kubeconfig('speaker'), '--ml-labels', SPEAKER_LABELS]
     const speakers = nodes.map((host) => {
       const words = nodeProgram(join(DIST, 'speaker.mjs'), [...common, '--node-name', host.name, '--ml-bindaddr', host.ip])
-      return start({ name: `speaker ${host.name}`, host, inside: OWN_SHARE, env, ...words }, lifetime)
+      return start({ name: `speaker ${host.name}`, host, inside: OWN_CPU_SHARE, env, ...words }, lifetime)
     })
     await waitForMembers(speakers)
     for (const [i, ips] of services.entries()) {

@@ -11,7 +11,7 @@ import { join } from 'node:path'
 import { bgpAdvertisement, metallbObject, peerWithBfd } from '@clarion/lab/bgp/objects'
 import { type Router, startRouter } from '@clarion/lab/bgp/routers'
 import { HTTP_PORT, NAMESPACE, SPEAKER_LABELS, UDP_PORT } from '@clarion/lab/cluster/manifests'
-import { OWN_SHARE } from '@clarion/lab/cluster/programs'
+import { OWN_CPU_SHARE } from '@clarion/lab/cluster/programs'
 import { serve } from '@clarion/lab/instruments/instruments'
 import { eventually } from '@clarion/lab/machine/eventually'
 import type { Lifetime } from '@clarion/lab/machine/lifetime'
@@ -83,7 +83,7 @@ export async function openSite(lifetime: Lifetime): Promise<Site> {
       {
         name: host?.name ?? account,
         ...(host && { host }),
-        inside: [...(host ? OWN_SHARE : []), ...accounts.mount(account)],
+        inside: [...(host ? OWN_CPU_SHARE : []), ...accounts.mount(account)],
         command: process.execPath,
         args: [NODE_FLAG, ...heap, join(DIST, `${account}.mjs`), ...flags],
         env: { ...NODE_SURROUNDINGS, KUBECONFIG: '', KUBERNETES_SERVICE_HOST: KUBERNETES, KUBERNETES_SERVICE_PORT: '443' },

@@ -7,7 +7,7 @@ const MOUNTS = '/sys/fs/cgroup'
 const REMOVED_WITHIN = 5_000 // ms; killed processes take a moment to disappear
 const PAUSE = 20 // ms
 /** A machine has CPUs of its own: so many times the share of everything else here. */
-const OWN_SHARE = 10
+const OWN_CPU_SHARE = 10
 
 export interface Cgroup {
   /** Its path in each hierarchy. */
@@ -54,7 +54,7 @@ const V1: Version = {
     for (const folder of folders) mkdirSync(folder, { recursive: true })
     // They are empty at first, and no process may enter then.
     for (const file of ['cpuset.cpus', 'cpuset.mems']) write(`cpuset/${name}/${file}`, read(`cpuset/${file}`))
-    write(`cpu/${name}/cpu.shares`, OWN_SHARE * 1_024)
+    write(`cpu/${name}/cpu.shares`, OWN_CPU_SHARE * 1_024)
     return folders
   },
   readMemory: (name) => Number(/^total_rss (\d+)$/m.exec(read(`memory/${name}/memory.stat`))?.[1]),
@@ -74,7 +74,7 @@ const V2: Version = {
     mkdirSync(besidePods, { recursive: true })
     const enabled = listControllers().map((controller) => `+${controller}`)
     for (const parent of ['.', name]) write(`${parent}/cgroup.subtree_control`, enabled.join(' '))
-    write(`${name}/cpu.weight`, OWN_SHARE * 100)
+    write(`${name}/cpu.weight`, OWN_CPU_SHARE * 100)
     return [besidePods]
   },
   readMemory: (name) => Number(/^anon (\d+)$/m.exec(read(`${name}/memory.stat`))?.[1]),

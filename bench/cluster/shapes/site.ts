@@ -2,7 +2,7 @@
 import { copyFileSync, mkdirSync, mkdtempSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { NAMESPACE, SPEAKER_LABELS } from '@clarion/lab/cluster/manifests'
-import { OWN_SHARE } from '@clarion/lab/cluster/programs'
+import { OWN_CPU_SHARE } from '@clarion/lab/cluster/programs'
 import type { Lifetime } from '@clarion/lab/machine/lifetime'
 import { nodeProgram, type Program, type Start, start } from '@clarion/lab/machine/processes'
 import { buildLan, type Host, type Lan } from '@clarion/lab/network/topology'
@@ -47,7 +47,7 @@ export async function openSite(prefix: string, lifetime: Lifetime): Promise<Site
     const { command, args } = nodeProgram(join(dist, `${user}.mjs`), ['--port=0', ...flags])
     const api = { KUBERNETES_SERVICE_HOST: '127.0.0.1', KUBERNETES_SERVICE_PORT: String(server.port), KUBECONFIG: '' }
     const env = { METALLB_NAMESPACE: NAMESPACE, ...api, ...NODE_SURROUNDINGS }
-    return { name: user, inside: [...OWN_SHARE, ...mountAccount(account)], command, args: [NODE_FLAG, ...args], env }
+    return { name: user, inside: [...OWN_CPU_SHARE, ...mountAccount(account)], command, args: [NODE_FLAG, ...args], env }
   }
   return {
     lane,

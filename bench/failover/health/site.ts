@@ -6,7 +6,7 @@
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { OWN_SHARE } from '@clarion/lab/cluster/programs'
+import { OWN_CPU_SHARE } from '@clarion/lab/cluster/programs'
 import { epoch } from '@clarion/lab/instruments/epoch'
 import type { Lifetime } from '@clarion/lab/machine/lifetime'
 import { nodeProgram, type Program, start } from '@clarion/lab/machine/processes'
@@ -76,7 +76,7 @@ export class Site {
 
   async startTraffic(host: Host, role: Role, address: string, amount = 0): Promise<Program> {
     const words = nodeProgram(join(import.meta.dirname, 'traffic.ts'), [role, address, String(PORT), String(amount)])
-    const program = start({ name: role, host, inside: OWN_SHARE, ...words }, this.lifetime)
+    const program = start({ name: role, host, inside: OWN_CPU_SHARE, ...words }, this.lifetime)
     await program.log.message('ready', START_WITHIN)
     return program
   }

@@ -1,6 +1,6 @@
 /** Three nodes with a real API server each, and a client that measures the outages of their IP. */
 import { join } from 'node:path'
-import { OWN_SHARE } from '@clarion/lab/cluster/programs'
+import { OWN_CPU_SHARE } from '@clarion/lab/cluster/programs'
 import { epoch } from '@clarion/lab/instruments/epoch'
 import { eventually } from '@clarion/lab/machine/eventually'
 import type { Lifetime } from '@clarion/lab/machine/lifetime'
@@ -59,7 +59,7 @@ export async function measureOutage(
   fault: () => Promise<unknown>,
 ): Promise<Outage> {
   const knocker = start(
-    { name: 'client', host: client, inside: OWN_SHARE, ...nodeProgram(join(import.meta.dirname, 'knock.ts'), [url, token]) },
+    { name: 'client', host: client, inside: OWN_CPU_SHARE, ...nodeProgram(join(import.meta.dirname, 'knock.ts'), [url, token]) },
     lifetime,
   )
   const awaitCalm = (): Promise<unknown> => {

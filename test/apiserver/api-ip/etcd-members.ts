@@ -1,6 +1,6 @@
 /** An etcd member on each control plane, as kubeadm stacks them. Each serves only the API server of its own node. */
 import { join } from 'node:path'
-import { OWN_SHARE } from '@clarion/lab/cluster/programs'
+import { OWN_CPU_SHARE } from '@clarion/lab/cluster/programs'
 import type { Lifetime } from '@clarion/lab/machine/lifetime'
 import { type Program, start } from '@clarion/lab/machine/processes'
 import type { Host, Lan } from '@clarion/lab/network/topology'
@@ -32,7 +32,7 @@ export async function openEtcdMembers({ folder, etcdPort }: ApiServer, lan: Lan,
       '--unsafe-no-fsync',
       '--log-level=error',
     ]
-    members.set(host, start({ name: `etcd ${host.name}`, host, inside: OWN_SHARE, command, args }, lifetime))
+    members.set(host, start({ name: `etcd ${host.name}`, host, inside: OWN_CPU_SHARE, command, args }, lifetime))
   }
 
   function memberOn(node: Host): Program {

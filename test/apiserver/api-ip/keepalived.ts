@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { OWN_SHARE } from '@clarion/lab/cluster/programs'
+import { OWN_CPU_SHARE } from '@clarion/lab/cluster/programs'
 import { occupyCores } from '@clarion/lab/machine/busy-cores'
 import { eventually } from '@clarion/lab/machine/eventually'
 import type { Lifetime } from '@clarion/lab/machine/lifetime'
@@ -74,7 +74,7 @@ export async function openKeepalivedRecipe(lifetime: Lifetime): Promise<Keepaliv
     daemons.set(
       host,
       start(
-        { name: `keepalived ${host.name}`, host, inside: [...OWN_SHARE, ...WITH_CHILDREN], command: 'keepalived', args },
+        { name: `keepalived ${host.name}`, host, inside: [...OWN_CPU_SHARE, ...WITH_CHILDREN], command: 'keepalived', args },
         lifetime,
       ),
     )

@@ -5,7 +5,7 @@ import { metallbObject, serviceObjects } from '@clarion/lab/bgp/objects'
 import { ROUTED_POOLS, type RoutedLan } from '@clarion/lab/bgp/routed-lan'
 import { startRouter, whyNoRouter, withFrrFolder } from '@clarion/lab/bgp/routers'
 import { NAMESPACE } from '@clarion/lab/cluster/manifests'
-import { DIST, OWN_SHARE } from '@clarion/lab/cluster/programs'
+import { DIST, OWN_CPU_SHARE } from '@clarion/lab/cluster/programs'
 import type { Lifetime } from '@clarion/lab/machine/lifetime'
 import { type Program, start } from '@clarion/lab/machine/processes'
 import { ensure } from '@clarion/lab/machine/requirements'
@@ -65,7 +65,7 @@ export async function openBgpStage({ nodes }: RoutedLan, lifetime: Lifetime, mod
     },
     async startSpeaker(kind, host) {
       const args = [...common, '--node-name', host.name, '--pod-name', `speaker-${host.name}`]
-      const native = { name: `${kind} ${host.name}`, host, inside: OWN_SHARE, command: module.speaker, args }
+      const native = { name: `${kind} ${host.name}`, host, inside: OWN_CPU_SHARE, command: module.speaker, args }
       if (kind === 'native') return start(native, lifetime)
       if (kind === 'clarion')
         return start(
@@ -82,7 +82,7 @@ export async function openBgpStage({ nodes }: RoutedLan, lifetime: Lifetime, mod
         FRR_RELOADER_PID_FILE: join(shared, 'reloader.pid'),
       }
       const withReloader = ['sh', '-c', 'bash "$0" & exec "$@"', join(module.source, 'frr-tools', 'reloader', 'frr-reloader.sh')]
-      const speaker = start({ ...native, inside: [...OWN_SHARE, ...withFrrFolder(folder), ...withReloader], env }, lifetime)
+      const speaker = start({ ...native, inside: [...OWN_CPU_SHARE, ...withFrrFolder(folder), ...withReloader], env }, lifetime)
       // FRR runs in the speaker's pod, and ends with it.
       return { ...speaker, stop: (grace) => speaker.stop(grace).finally(frr.kill) }
     },

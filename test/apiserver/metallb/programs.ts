@@ -1,7 +1,7 @@
 /** MetalLB's programs at an API server, as its manifest starts them: native mode, without its webhooks. */
 
 import { NAMESPACE, SPEAKER_LABELS } from '@clarion/lab/cluster/manifests'
-import { OWN_SHARE } from '@clarion/lab/cluster/programs'
+import { OWN_CPU_SHARE } from '@clarion/lab/cluster/programs'
 import type { Lifetime } from '@clarion/lab/machine/lifetime'
 import { type Program, start } from '@clarion/lab/machine/processes'
 import type { Host } from '@clarion/lab/network/topology'
@@ -37,5 +37,5 @@ export function metallbSpeaker({ module, kubeconfig, lifetime }: Surroundings, h
   const own = ['-node-name', host.name, ...podName(module, `speaker-${host.name}`)]
   const gossip = ['-ml-bindaddr', host.ip, '-ml-bindport', '7946', '-ml-labels', SPEAKER_LABELS, '-ml-secret-key-path', keyFolder]
   const args = [...common(kubeconfig), ...own, ...gossip]
-  return start({ name: `MetalLB’s speaker ${host.name}`, host, inside: OWN_SHARE, command: module.speaker, args }, lifetime)
+  return start({ name: `MetalLB’s speaker ${host.name}`, host, inside: OWN_CPU_SHARE, command: module.speaker, args }, lifetime)
 }

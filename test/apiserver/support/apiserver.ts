@@ -5,7 +5,7 @@ import { request } from 'node:https'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { OWN_SHARE } from '@clarion/lab/cluster/programs'
+import { OWN_CPU_SHARE } from '@clarion/lab/cluster/programs'
 import type { Lifetime } from '@clarion/lab/machine/lifetime'
 import { freeze, type Program, start } from '@clarion/lab/machine/processes'
 import { assertIsolated } from '@clarion/lab/network/isolation'
@@ -100,7 +100,7 @@ export async function startApiServer(lifetime: Lifetime, progress: (line: string
     start(
       {
         name: 'kube-apiserver',
-        ...(host && { host, inside: OWN_SHARE }),
+        ...(host && { host, inside: OWN_CPU_SHARE }),
         command: join(programs, 'kube-apiserver'),
         args: [
           `--etcd-servers=${etcdUrl}`,

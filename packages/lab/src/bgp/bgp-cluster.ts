@@ -2,7 +2,7 @@
 import { randomBytes } from 'node:crypto'
 import { join } from 'node:path'
 import { HTTP_PORT, NAMESPACE, SPEAKER_LABELS, UDP_PORT } from '../cluster/manifests.ts'
-import { DIST, OWN_SHARE, openPrograms, type Programs } from '../cluster/programs.ts'
+import { DIST, OWN_CPU_SHARE, openPrograms, type Programs } from '../cluster/programs.ts'
 import { serve } from '../instruments/instruments.ts'
 import type { Lifetime } from '../machine/lifetime.ts'
 import type { LogLine } from '../machine/log-lines.ts'
@@ -88,7 +88,7 @@ export class BgpCluster {
       SPEAKER_LABELS,
     ]
     const args = [...nodeFlags, join(dist, 'speaker.mjs'), '--cluster', `folder:${this.#programs.folder}`, ...nodeArgs]
-    const placement = { host, inside: [...OWN_SHARE, ...ONLY_NET_RAW], env: { METALLB_NAMESPACE: NAMESPACE, ...env } }
+    const placement = { host, inside: [...OWN_CPU_SHARE, ...ONLY_NET_RAW], env: { METALLB_NAMESPACE: NAMESPACE, ...env } }
     const speaker = start({ name: `speaker ${host.name}`, command: process.execPath, args, ...placement }, this.lifetime)
     this.#speakers.set(host, speaker)
     return speaker

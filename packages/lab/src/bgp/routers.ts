@@ -4,7 +4,7 @@ import { chmodSync, existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
-import { OWN_SHARE } from '../cluster/programs.ts'
+import { OWN_CPU_SHARE } from '../cluster/programs.ts'
 import { eventually } from '../machine/eventually.ts'
 import type { Lifetime } from '../machine/lifetime.ts'
 import { type Program, start } from '../machine/processes.ts'
@@ -61,7 +61,7 @@ async function startBird(host: RouterHost, config: string, folder: string, lifet
   const write = (text: string): void => writeFileSync(file, `log stderr all;\n${text}`)
   write(config)
   const program = start(
-    { name: `BIRD ${host.name}`, host, inside: OWN_SHARE, command: 'bird', args: ['-f', '-c', file, '-s', socket] },
+    { name: `BIRD ${host.name}`, host, inside: OWN_CPU_SHARE, command: 'bird', args: ['-f', '-c', file, '-s', socket] },
     lifetime,
   )
   await program.complaints.waitFor(({ text }) => text.endsWith('Started'), { what: 'its start', within: 30_000 })
@@ -123,7 +123,7 @@ async function startFrr(host: RouterHost, config: string, folder: string, lifeti
   writeFileSync(join(folder, 'vtysh.conf'), '')
   writeFileSync(join(folder, 'frr.conf'), '')
   const script = `for name in ${FRR_DAEMONS.join(' ')}; do /usr/lib/frr/$name -d -P 0 --log file:/run/frr/log; done; echo started; exec cat`
-  const inside = [...OWN_SHARE, ...withFrrFolder(folder)]
+  const inside = [...OWN_CPU_SHARE, ...withFrrFolder(folder)]
   const program = start({ name: `FRR ${host.name}`, host, inside, command: 'sh', args: ['-ec', script] }, lifetime)
   await program.log.waitFor(({ text }) => text === 'started', { what: 'its start', within: 30_000 })
   await eventually('FRR to listen', async () => FRR_DAEMONS.every((name) => existsSync(join(folder, `${name}.vty`))))

@@ -14,7 +14,7 @@ export const DIST = join(import.meta.dirname, import.meta.filename.endsWith('.ts
  * A command prefix that gives a program its own scheduler group with a high weight (autogroup in sched(7)), if that is allowed. A
  * real node has its own CPUs, so other work on this machine should not starve it.
  */
-export const OWN_SHARE = ['setsid', 'sh', '-c', '{ echo -10 >/proc/self/autogroup; } 2>/dev/null; exec "$@"', 'sh']
+export const OWN_CPU_SHARE = ['setsid', 'sh', '-c', '{ echo -10 >/proc/self/autogroup; } 2>/dev/null; exec "$@"', 'sh']
 
 export interface Programs {
   /** The folder of manifests, which stands in for the API server. */
@@ -54,7 +54,7 @@ export function openPrograms(lifetime: Lifetime, home: string = makeHome()): Pro
       const { command, args: words } = nodeProgram(join(dist, 'speaker.mjs'), [...common, ...nodeArgs, ...args])
       const imports = preload.flatMap((module) => ['--import', module])
       return start(
-        { name: `speaker ${host.name}`, host, inside: OWN_SHARE, command, args: [...imports, ...words], env },
+        { name: `speaker ${host.name}`, host, inside: OWN_CPU_SHARE, command, args: [...imports, ...words], env },
         lifetime,
       )
     },

@@ -8,8 +8,8 @@ import type { AnswerTimes } from '../instruments/instruments.ts'
 import type { MeterResult } from '../instruments/meter-count.ts'
 import type { Claim } from '../judges/history.ts'
 import { oneAtATime, settledOwner } from './judge.ts'
-import { allocatedAddress, announced, knows, missed, poolsLoaded } from './log-contract.ts'
-import { type DemoStage, type LanMachine, RETURN_AFTER, type StageWatch, type Voice } from './stage.ts'
+import { waitForAllocation, waitForAnnouncement, waitForLoss, waitForMembers, waitForPools } from './log-contract.ts'
+import { type DemoStage, type LanMachine, type ProgramLog, RETURN_AFTER_SECONDS, type StageWatch } from './stage.ts'
 import type { Story } from './story.ts'
 import { duration, micros, thousands } from './table.ts'
 
@@ -30,7 +30,7 @@ export interface AssignedIps {
 
 export interface RunningSpeakers {
   readonly watch: StageWatch
-  readonly voices: ReadonlyMap<string, Voice>
+  readonly logs: ReadonlyMap<string, ProgramLog>
 }
 
 export interface OwnerResult {
@@ -45,10 +45,10 @@ const machineOf = (stage: DemoStage, mac: string): LanMachine => {
   return found
 }
 
-const logOf = (speakers: RunningSpeakers, node: LanMachine): Voice => {
-  const voice = speakers.voices.get(node.name)
-  if (voice === undefined) throw new Error(`nobody speaks for ${node.name}`)
-  return voice
+const logOf = (speakers: RunningSpeakers, node: LanMachine): ProgramLog => {
+  const log = speakers.logs.get(node.name)
+  if (log === undefined) throw new Error(`nobody speaks for ${node.name}`)
+  return log
 }
 
 const joinWithAnd = (items: readonly string[]) =>
@@ -72,8 +72,8 @@ export const addressesAreGiven = (stage: DemoStage, story: Story, secret: string
       const files = clusterManifests({ nodes: stage.nodes, addresses: pools, secret, isDualStack: pools.length > 1 })
       say(`The cluster is a folder: ${joinWithAnd([...files.keys()])} in ${stage.writeCluster(files)}.`)
       const controller = await stage.startController()
-      say(`The controller has loaded the pool “${joinWithAnd(await poolsLoaded(controller))}”: ${joinWithAnd(pools)}.`)
-      const [web, voice] = await Promise.all([allocatedAddress(controller, WEB), allocatedAddress(controller, VOICE)])
+      say(`The controller has loaded the pool “${joinWithAnd(await waitForPools(controller))}”: ${joinWithAnd(pools)}.`)
+      const [web, voice] = await Promise.all([waitForAllocation(controller, WEB), waitForAllocation(controller, VOICE)])
       say(`${WEB} gets ${joinWithAnd([web.ip, ...web.others])}, ${VOICE} gets ${voice.ip}.`)
       return { web: web.ip, web6: web.others[0], voice: voice.ip }
     },
@@ -86,11 +86,11 @@ export const speakersMeet = (stage: DemoStage, story: Story, { web, voice }: Ass
     async (say) => {
       const watch = await stage.watch([web, voice])
       const started = await Promise.all(stage.nodes.map(async (node) => [node.name, await stage.startSpeaker(node)] as const))
-      await Promise.all(started.map(([, speaker]) => knows(speaker, started.length)))
+      await Promise.all(started.map(([, speaker]) => waitForMembers(speaker, started.length)))
       say(`${joinWithAnd(started.map(([name]) => name))} have found each other by encrypted gossip.`)
-      return { watch, voices: new Map(started) }
+      return { watch, logs: new Map(started) }
     },
-    ({ voices }) => ({ members: [...voices.keys()] }),
+    ({ logs }) => ({ members: [...logs.keys()] }),
   )
 
 export const anOwnerIsElected = (
@@ -109,7 +109,7 @@ export const anOwnerIsElected = (
         return machineOf(stage, await settledOwner(speakers.watch, ip, stage.now(), MAX_TAKEOVER_MS, 500))
       }
       const [owner, other] = await Promise.all([ownerOf(web), ownerOf(voice)])
-      const { because } = await announced(logOf(speakers, owner), web, 0)
+      const { because } = await waitForAnnouncement(logOf(speakers, owner), web, 0)
       const order = electionOrder(stage, web).map(({ name }) => name)
       say(`Every speaker ranks the nodes for ${web} by the same hash: ${joinWithAnd(order)}.`)
       if (because === 'BetterCandidate') say(`Another node was ready first, and ${owner.name} took the address from it.`)
@@ -189,7 +189,7 @@ export const theCableIsPulled = (
       say(`The cable of ${owner.name} is out.`)
       const since = (node: LanMachine) => marks.get(node.name) ?? 0
       const noticing = others.map(async (node) => {
-        const ms = (await missed(logOf(speakers, node), owner.name, since(node), MAX_TAKEOVER_MS)) - pulledAt
+        const ms = (await waitForLoss(logOf(speakers, node), owner.name, since(node), MAX_TAKEOVER_MS)) - pulledAt
         say(`${node.name} misses ${owner.name} after ${duration(ms)}.`)
         return { node: node.name, ms }
       })
@@ -200,7 +200,7 @@ export const theCableIsPulled = (
       )
       const [frame, ...noticed] = await Promise.all([taken, ...noticing])
       const successor = machineOf(stage, frame.mac)
-      const { because } = await announced(logOf(speakers, successor), web, since(successor))
+      const { because } = await waitForAnnouncement(logOf(speakers, successor), web, since(successor))
       say(
         `${successor.name} takes over (${because}): its first ARP frame is on the wire ${duration(frame.at - pulledAt)} after the pull.`,
       )
@@ -248,7 +248,7 @@ export const theCableIsBack = (
       const returned = ({ ip, mac, at }: Claim) => ip === web && at > pluggedAt && mac === owner.mac
       const frame = await speakers.watch.waitFor(returned, `${owner.name} to answer again`, MAX_FAILBACK_MS)
       say(
-        `${owner.name} answers for ${web} again after ${duration(frame.at - pluggedAt)}. Failback waits ${RETURN_AFTER} s here (by default 90 s).`,
+        `${owner.name} answers for ${web} again after ${duration(frame.at - pluggedAt)}. Failback waits ${RETURN_AFTER_SECONDS} s here (by default 90 s).`,
       )
       const last = machineOf(stage, await settledOwner(speakers.watch, web, frame.at, MAX_FAILBACK_MS))
       const result = await meter.stop()

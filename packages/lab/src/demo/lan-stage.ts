@@ -8,7 +8,7 @@ import type { Lifetime } from '../machine/lifetime.ts'
 import { faultsOf } from '../network/faults.ts'
 import type { Privileges } from '../network/privileges.ts'
 import { buildLan, type Host } from '../network/topology.ts'
-import { type DemoStage, RETURN_AFTER } from './stage.ts'
+import { type DemoStage, RETURN_AFTER_SECONDS } from './stage.ts'
 import { TEAMS } from './teams.ts'
 
 const ASK_EVERY_MS = 20
@@ -41,7 +41,7 @@ export function openLanStage(nodes: number, privileges: Privileges, lifetime: Li
       const host = hostOf(node)
       await serve(host, { http: HTTP_PORT, udp: UDP_PORT }, lifetime)
       if (sharedHome !== undefined) await relayHealthPort(host, sharedHome, lifetime)
-      return programs.speaker(host, [`--failover-return-after=${RETURN_AFTER}`]).log
+      return programs.speaker(host, [`--failover-return-after=${RETURN_AFTER_SECONDS}`]).log
     },
     watch: (addresses) => watchArp(lan.watcher, addresses, ASK_EVERY_MS, lifetime),
     // The client sends these requests, so that their answers do not mix with the watcher's.
@@ -50,10 +50,10 @@ export function openLanStage(nodes: number, privileges: Privileges, lifetime: Li
     meter: (address, port, rate) => startMeter(lan.client, { address, port, rate }, lifetime),
     pullCable: (node) => faults.pullCable(hostOf(node)),
     plugCable: (node) => faults.plugCable(hostOf(node)),
-    wayIn: wayInto(lan.client, privileges),
+    clientShell: shellCommandFor(lan.client, privileges),
   }
 }
 
 /** The command that opens a shell on a machine of the LAN. */
-export const wayInto = ({ ns }: Pick<Host, 'ns'>, { kind }: Privileges): string =>
+export const shellCommandFor = ({ ns }: Pick<Host, 'ns'>, { kind }: Privileges): string =>
   `${kind === 'root' ? '' : `nsenter -t ${process.pid} --preserve-credentials -U -m `}ip netns exec ${ns} bash`

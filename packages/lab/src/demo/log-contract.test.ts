@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals'
 import { LogLines } from '../machine/log-lines.ts'
-import { allocatedAddress, announced, knows, missed, poolsLoaded } from './log-contract.ts'
+import { waitForAllocation, waitForAnnouncement, waitForLoss, waitForMembers, waitForPools } from './log-contract.ts'
 
 const IP = '192.0.2.128'
 
@@ -17,15 +17,15 @@ test('the controller’s log lines', async () => {
     { msg: 'ip allocated', service: 'shop/voice', ips: ['192.0.2.129'], pool: 'lan' },
     { msg: 'ip allocated', service: 'shop/web', ips: [IP], pool: 'lan' },
   )
-  expect(await poolsLoaded(controller)).toEqual(['lan'])
-  expect(await allocatedAddress(controller, 'shop/web')).toEqual({ ip: IP, others: [], pool: 'lan' })
-  await expect(allocatedAddress(controller, 'shop/other')).rejects.toThrow('waited for an address for shop/other')
+  expect(await waitForPools(controller)).toEqual(['lan'])
+  expect(await waitForAllocation(controller, 'shop/web')).toEqual({ ip: IP, others: [], pool: 'lan' })
+  await expect(waitForAllocation(controller, 'shop/other')).rejects.toThrow('waited for an address for shop/other')
 })
 
 test('gossip is complete when its last member is known', async () => {
   const speaker = said({ msg: 'joined', members: ['n1'] }, { msg: 'member joined', member: 'n2', members: ['n1', 'n2'] })
-  expect((await knows(speaker, 2)).at).toBe(1)
-  await expect(knows(speaker, 3)).rejects.toThrow('a ring of 3')
+  expect((await waitForMembers(speaker, 2)).at).toBe(1)
+  await expect(waitForMembers(speaker, 3)).rejects.toThrow('a ring of 3')
 })
 
 test('a takeover counts as an announcement, and a line before the mark does not', async () => {
@@ -36,8 +36,8 @@ test('a takeover counts as an announcement, and a line before the mark does not'
     { msg: 'heartbeats lost', verdict: 'lost', member: 'n3' },
     { msg: 'took over', ip: IP, from: 'n3', because: 'MemberLost' },
   )
-  expect(await announced(speaker, IP, 0)).toEqual({ at: 1, because: 'Started', others })
-  expect(await announced(speaker, IP, 2)).toEqual({ at: 3, because: 'MemberLost', others: [] })
-  expect(await missed(speaker, 'n3', 0, 1)).toBe(2)
-  await expect(missed(speaker, 'n2', 0, 1)).rejects.toThrow('it to miss n2')
+  expect(await waitForAnnouncement(speaker, IP, 0)).toEqual({ at: 1, because: 'Started', others })
+  expect(await waitForAnnouncement(speaker, IP, 2)).toEqual({ at: 3, because: 'MemberLost', others: [] })
+  expect(await waitForLoss(speaker, 'n3', 0, 1)).toBe(2)
+  await expect(waitForLoss(speaker, 'n2', 0, 1)).rejects.toThrow('it to miss n2')
 })

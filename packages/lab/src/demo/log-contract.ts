@@ -1,6 +1,6 @@
 /** The log lines that the demo waits for. If you change one of these messages in a program, change it here too. */
 import type { LogLine } from '../machine/log-lines.ts'
-import type { Voice } from './stage.ts'
+import type { ProgramLog } from './stage.ts'
 
 type Wanted = (line: LogLine) => boolean
 
@@ -20,7 +20,7 @@ const allOf =
 const LOG_TIMEOUT_MS = 15_000
 
 /** Waits until the controller has loaded its configuration, and returns the names of the pools. */
-export async function poolsLoaded(controller: Voice): Promise<readonly string[]> {
+export async function waitForPools(controller: ProgramLog): Promise<readonly string[]> {
   const line = await controller.waitFor(hasMessage('config loaded'), {
     what: 'its configuration to be loaded',
     within: LOG_TIMEOUT_MS,
@@ -29,8 +29,8 @@ export async function poolsLoaded(controller: Voice): Promise<readonly string[]>
 }
 
 /** Waits until the controller has assigned a Service's IPs. `others` has those after the first. */
-export async function allocatedAddress(
-  controller: Voice,
+export async function waitForAllocation(
+  controller: ProgramLog,
   service: string,
 ): Promise<{ readonly ip: string; readonly others: readonly string[]; readonly pool: string }> {
   const isAllocation = allOf(hasMessage('ip allocated'), ({ fields }) => fields.service === service)
@@ -41,7 +41,7 @@ export async function allocatedAddress(
 }
 
 /** Resolves when the speaker has this many members. */
-export const knows = (speaker: Voice, members: number): Promise<LogLine> =>
+export const waitForMembers = (speaker: ProgramLog, members: number): Promise<LogLine> =>
   speaker.waitFor(
     allOf(hasMessage('joined', 'member joined'), ({ fields }) => texts(fields.members).length === members),
     {
@@ -59,7 +59,7 @@ export interface AnnouncedLine {
 }
 
 /** Waits until the speaker logs that it announces the IP. `since` is a mark in its log. */
-export async function announced(speaker: Voice, ip: string, since: number): Promise<AnnouncedLine> {
+export async function waitForAnnouncement(speaker: ProgramLog, ip: string, since: number): Promise<AnnouncedLine> {
   const wanted = allOf(hasMessage('announcing', 'took over'), ({ fields }) => fields.ip === ip)
   const { at, fields } = await speaker.waitFor(wanted, { what: `it to announce ${ip}`, within: LOG_TIMEOUT_MS, since })
   const others = Array.isArray(fields.others) ? fields.others.filter(isOther) : []
@@ -67,7 +67,7 @@ export async function announced(speaker: Voice, ip: string, since: number): Prom
 }
 
 /** Waits until the speaker logs a member as lost, and returns the time of that line. */
-export async function missed(speaker: Voice, member: string, since: number, within: number): Promise<number> {
+export async function waitForLoss(speaker: ProgramLog, member: string, since: number, within: number): Promise<number> {
   const wanted = ({ fields }: LogLine) => fields.verdict === 'lost' && fields.member === member
   return (await speaker.waitFor(wanted, { what: `it to miss ${member}`, within, since })).at
 }

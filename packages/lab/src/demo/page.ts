@@ -45,7 +45,7 @@ const COMMANDS = 'Type `pull n1` to pull a cable, `plug n1` to plug it in, `quit
 
 /** Reads commands from stdin until `quit`. The end of stdin does not stop the demo, because it may run in the background. */
 export function takeCommands(stage: DemoStage): Promise<void> {
-  console.log(`\nThe LAN and the page stay up. The client: ${stage.wayIn}\n${COMMANDS}`)
+  console.log(`\nThe LAN and the page stay up. The client: ${stage.clientShell}\n${COMMANDS}`)
   return new Promise((resolve) => {
     createInterface({ input: process.stdin }).on('line', (line) => {
       if (line.trim() !== 'quit') return console.log(performCommand(stage, line))

@@ -6,6 +6,7 @@ import {
   addressesAreGiven,
   aLanAppears,
   anOwnerIsElected,
+  type FailoverResult,
   lossOf,
   RATE,
   speakersMeet,
@@ -26,26 +27,15 @@ export async function play(stage: DemoStage, story: Story, secret: string, condi
   const failover = await theCableIsPulled(stage, story, speakers, ips, election)
   const back = await theCableIsBack(stage, story, speakers, ips, election, failover)
 
-  const first = failover.noticed.toSorted((a, b) => a.ms - b.ms)[0]
-  const figure = stage.simulated ? (text: string) => `${text} (simulated)` : (text: string) => text
-  const rows: readonly Row[] = [
-    ['address', ips.web, `shop/web, answered for by ${election.owner.name}`],
-    ...(ips.web6 === undefined ? [] : [['IPv6 address', ips.web6, 'of the same Service and node']]),
-    ['ARP answer, p50 / p99', figure(times(arp.times.vip)), `the kernel on the same LAN: ${times(arp.times.kernel)}`],
-    [
-      'cable out → noticed',
-      figure(first === undefined ? 'by nobody' : duration(first.ms)),
-      first && `by ${first.node}, which hears no heartbeats any more`,
-    ],
-    ['cable out → next owner’s first frame', figure(duration(failover.firstFrame)), `${failover.successor.name} takes over`],
-    ['packets lost', figure(thousands(failover.meter.lost)), `of ${thousands(failover.meter.sent)}, ${RATE} a second`],
-    ['longest gap', figure(duration(failover.meter.longestGap.ms))],
-    ...(failover.meter6 === undefined
-      ? []
-      : [['longest gap by IPv6', duration(failover.meter6.longestGap.ms), `${thousands(failover.meter6.lost)} packets lost`]]),
-    ['cable back → address back', figure(duration(back.firstFrame)), `${thousands(back.meter.lost)} packets lost`],
-    ['two answered at once for', figure(duration(back.both))],
-  ].map(([what = '', text = '', note]) => (note === undefined ? [what, text] : [what, text, note]))
+  const markSimulated = (figure: string): string => (stage.simulated ? `${figure} (simulated)` : figure)
+  const rows: Row[] = [['address', ips.web, `shop/web, answered for by ${election.owner.name}`]]
+  if (ips.web6 !== undefined) rows.push(['IPv6 address', ips.web6, 'of the same Service and node'])
+  rows.push(
+    ['ARP answer, p50 / p99', markSimulated(times(arp.times.vip)), `the kernel on the same LAN: ${times(arp.times.kernel)}`],
+    ...failoverRows(failover, markSimulated),
+    ['cable back → address back', markSimulated(duration(back.firstFrame)), `${thousands(back.meter.lost)} packets lost`],
+    ['two answered at once for', markSimulated(duration(back.both))],
+  )
   const facts = {
     conditions,
     simulated: stage.simulated,
@@ -59,6 +49,22 @@ export async function play(stage: DemoStage, story: Story, secret: string, condi
     bothMs: back.both,
   }
   story.close(rows, facts, `That was Clarion: ${conditions}.`)
+}
+
+function failoverRows(failover: FailoverResult, markSimulated: (figure: string) => string): readonly Row[] {
+  const { noticed, firstFrame, successor, meter, meter6 } = failover
+  const [first] = noticed.toSorted((a, b) => a.ms - b.ms)
+  const rows: Row[] = [
+    first === undefined
+      ? ['cable out → noticed', markSimulated('by nobody')]
+      : ['cable out → noticed', markSimulated(duration(first.ms)), `by ${first.node}, which hears no heartbeats any more`],
+    ['cable out → next owner’s first frame', markSimulated(duration(firstFrame)), `${successor.name} takes over`],
+    ['packets lost', markSimulated(thousands(meter.lost)), `of ${thousands(meter.sent)}, ${RATE} a second`],
+    ['longest gap', markSimulated(duration(meter.longestGap.ms))],
+  ]
+  if (meter6 !== undefined)
+    rows.push(['longest gap by IPv6', duration(meter6.longestGap.ms), `${thousands(meter6.lost)} packets lost`])
+  return rows
 }
 
 const times = ({ micros: series }: AnswerTimes) =>

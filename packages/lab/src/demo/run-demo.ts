@@ -8,7 +8,7 @@ import { metersAreUrgent } from '../machine/processes.ts'
 import { ensure, LAB_NEEDS } from '../machine/requirements.ts'
 import { canMakeNamespaces, findPrivileges, inOwnNamespaces, runAgain } from '../network/privileges.ts'
 import { type DemoArguments, demoArguments } from './arguments.ts'
-import { openLanStage, wayInto } from './lan-stage.ts'
+import { openLanStage, shellCommandFor } from './lan-stage.ts'
 import { findSharedHome, playBesidePage, takeCommands } from './page.ts'
 import { play } from './play.ts'
 import { playBgp } from './play-bgp.ts'
@@ -75,7 +75,7 @@ async function perform(
     if (bgp) {
       const cluster = new BgpCluster(nodes, lifetime)
       await playBgp(cluster, story, conditions())
-      if (keep) await stayUp(wayInto(cluster.lan.far, findPrivileges()))
+      if (keep) await stayUp(shellCommandFor(cluster.lan.far, findPrivileges()))
       return 0
     }
     const stage =
@@ -85,7 +85,7 @@ async function perform(
     const figures = whySimulated === undefined ? conditions() : 'simulated, so no figure was measured on a network'
     await play(stage, story, randomBytes(16).toString('base64').replace(/=+$/, ''), figures)
     if (ui !== undefined) await takeCommands(stage)
-    else if (keep && !stage.simulated) await stayUp(stage.wayIn)
+    else if (keep && !stage.simulated) await stayUp(stage.clientShell)
     return 0
   } catch (error) {
     story.broke(error)
@@ -95,8 +95,8 @@ async function perform(
   }
 }
 
-function stayUp(wayIn: string): Promise<never> {
-  complain(`\nThe LAN stays up until Ctrl-C. The client: ${wayIn}`)
+function stayUp(clientShell: string): Promise<never> {
+  complain(`\nThe LAN stays up until Ctrl-C. The client: ${clientShell}`)
   return new Promise(() => setInterval(() => {}, 60_000))
 }
 

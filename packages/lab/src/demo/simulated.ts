@@ -12,7 +12,7 @@ import type { Lifetime } from '../machine/lifetime.ts'
 import { type LogLine, LogLines } from '../machine/log-lines.ts'
 import type { SimLine } from '../sim/log.ts'
 import { type Simulation, simulate } from '../sim/simulate.ts'
-import { type DemoStage, type LanMachine, RETURN_AFTER, type StageMeter } from './stage.ts'
+import { type DemoStage, type LanMachine, RETURN_AFTER_SECONDS, type StageMeter } from './stage.ts'
 
 const STEP_MS = 5
 const ASK_EVERY_MS = 20
@@ -33,7 +33,7 @@ export function openSimulatedStage(count: number, lifetime: Lifetime): DemoStage
     nodes: Array.from({ length: count }, (_, i) => `n${i + 1}`),
     askEveryMs: ASK_EVERY_MS,
     heartbeats: true,
-    args: [`--failover-return-after=${RETURN_AFTER}`],
+    args: [`--failover-return-after=${RETURN_AFTER_SECONDS}`],
     stopwatch: () => performance.now(),
     onLine: write,
   })
@@ -136,7 +136,7 @@ export function openSimulatedStage(count: number, lifetime: Lifetime): DemoStage
     },
     pullCable: ({ name }) => sim.pullCable(name),
     plugCable: ({ name }) => sim.plugCable(name),
-    wayIn: 'there is nothing to enter, the LAN is in the memory of this process',
+    clientShell: 'there is nothing to enter, the LAN is in the memory of this process',
   }
 }
 

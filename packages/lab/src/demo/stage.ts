@@ -9,7 +9,7 @@ import type { Claim } from '../judges/history.ts'
 import type { LogLine, Wait } from '../machine/log-lines.ts'
 
 /** The speakers' `--failover-return-after` in seconds. The default of 90 would make the demo wait too long for the failback. */
-export const RETURN_AFTER = 3
+export const RETURN_AFTER_SECONDS = 3
 
 /** A machine of the LAN. */
 export interface LanMachine {
@@ -19,7 +19,7 @@ export interface LanMachine {
 }
 
 /** The log of a running program, as JSON lines. */
-export interface Voice {
+export interface ProgramLog {
   /** The index of the next line. */
   mark(): number
   /** Resolves with the first matching line, even if it was written earlier. On timeout the error quotes the last lines. */
@@ -51,9 +51,9 @@ export interface DemoStage {
   now(): number
   /** Writes the files into the cluster's folder and returns its path. */
   writeCluster(files: ReadonlyMap<string, string>): string
-  startController(): Promise<Voice>
+  startController(): Promise<ProgramLog>
   /** Starts the workload and the speaker of a node. */
-  startSpeaker(node: LanMachine): Promise<Voice>
+  startSpeaker(node: LanMachine): Promise<ProgramLog>
   /** Records ARP claims of these addresses, and sends requests for them all the time. */
   watch(addresses: readonly string[]): Promise<StageWatch>
   compareAnswerTimes(
@@ -66,5 +66,5 @@ export interface DemoStage {
   pullCable(node: LanMachine): void
   plugCable(node: LanMachine): void
   /** The command that opens a shell on the client. */
-  readonly wayIn: string
+  readonly clientShell: string
 }

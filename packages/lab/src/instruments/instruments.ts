@@ -1,6 +1,6 @@
 /** Starts the measuring programs of this folder on a host, and turns their JSON lines into values. */
 import { extname, join } from 'node:path'
-import { OWN_SHARE } from '../cluster/programs.ts'
+import { OWN_CPU_SHARE } from '../cluster/programs.ts'
 import type { Claim } from '../judges/history.ts'
 import type { Summary } from '../judges/measure.ts'
 import type { Lifetime } from '../machine/lifetime.ts'
@@ -152,7 +152,7 @@ export type HeartbeatLap = () => Promise<{ readonly gaps: ReadonlyMap<string, He
  */
 export async function listenToHeartbeats(host: Host, lifetime: Lifetime): Promise<HeartbeatLap> {
   const listener = start(
-    { name: `heartbeats at ${host.name}`, host, inside: OWN_SHARE, ...program('heartbeat-gaps', ['eth0']) },
+    { name: `heartbeats at ${host.name}`, host, inside: OWN_CPU_SHARE, ...program('heartbeat-gaps', ['eth0']) },
     lifetime,
   )
   await listener.log.message('listening', { within: 60_000 })
