@@ -1,3 +1,4 @@
+/** A small harness for tests that script a few faults by hand, and check which nodes announce an IP after each. */
 import { inElectionOrder } from '@clarion/core'
 import { ipOf, rank } from '@clarion/lab/sim/speaker'
 import { Facts } from './history.ts'

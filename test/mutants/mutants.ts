@@ -1,3 +1,4 @@
+/** Collects the planted bugs. Each replaces a quoted passage of the source, and names the tests that must then fail. */
 import { existsSync, globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { ROOT } from '../../scripts/tools.ts'

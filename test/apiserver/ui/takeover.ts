@@ -1,3 +1,4 @@
+/** Compares a failover as the web UI shows it with what a client has measured. */
 import { HTTP_PORT, UDP_PORT } from '@clarion/lab/cluster/manifests'
 import { listenToHeartbeats, serve, startMeter } from '@clarion/lab/instruments/instruments'
 import type { Page } from 'playwright-core'

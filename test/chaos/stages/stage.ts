@@ -1,3 +1,7 @@
+/**
+ * A stage plays a history of faults: in memory (memory.ts), or with the built speakers in namespaces (namespaces.ts). This
+ * interface lets the same judges check both.
+ */
 import type { ServiceState } from '@clarion/core'
 import type { Clock } from '@clarion/program'
 import type { Speaker } from '../cluster.ts'

@@ -1,3 +1,4 @@
+/** Lays a veth pair in the test's own network namespace, so that packet sockets can be tested between its two ends. */
 import { execFileSync } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import { loadNative, type NativeSocket } from '@clarion/link/net'

@@ -1,3 +1,4 @@
+/** Plays a scenario file on a simulated cluster. Each step has commands, and the report that is expected after them. */
 import { runScenarioCommand } from './commands.ts'
 import { joinResults, type ScenarioStep } from './parse.ts'
 import { report } from './report.ts'
