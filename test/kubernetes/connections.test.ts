@@ -46,7 +46,6 @@ const OUTAGE_MS = 4_000
 /** A stand-in gives up when one client asks three times in 10 s. */
 const EXPIRE_EVERY_MS = 8_000
 
-const ONE_MOVE: Harm = { ...NO_HARM, broken: 3 * HELD_PER_ADDRESS, breaksEach: 1 }
 /** Updates go faster with this probe, and leave a new speaker less time before the next one stops. */
 const readinessProbe = { initialDelaySeconds: 1, periodSeconds: 1 }
 const VALUES = { ...OPTIONS_ON, speaker: { ...OPTIONS_ON.speaker, readinessProbe } }
@@ -71,7 +70,7 @@ describe('connections, kube-proxy in mode iptables', { skip, timeout: 900_000 },
       await waitForNextOwner()
       await cluster.kubectl(`uncordon ${owner.name}`)
     })
-    assert.deepEqual(moved, ONE_MOVE)
+    assertOneMove(moved)
     const pastReturn = sleep(PAST_DEFAULT_RETURN_MS)
     const next = await waitForNextOwner()
     const neighbours = await watchNeighbours(cluster.lan.watcher, addresses, lifetime)
@@ -116,7 +115,7 @@ describe('connections, kube-proxy in mode iptables', { skip, timeout: 900_000 },
       process.kill(findSpeaker(owner), 'SIGTERM')
       return waitForNextOwner()
     })
-    assert.deepEqual(harm, ONE_MOVE)
+    assertOneMove(harm)
   })
 
   test('a killed speaker causes no mark, also while the controllers reach no node', async () => {
@@ -274,6 +273,12 @@ async function measureDeath(client: Traffic, meanwhile?: () => Promise<void>): P
   })
   assert.deepEqual(marks.listNodes(), [owner.name])
   return harm
+}
+
+/** A move breaks each open connection once. At each IP it may also reset one that is just opening, if its segments reach two nodes. */
+function assertOneMove({ broken, breaksEach, cut, failed }: Harm): void {
+  assert.deepEqual({ broken, breaksEach, cut }, { broken: 3 * HELD_PER_ADDRESS, breaksEach: 1, cut: 0 })
+  assert.ok(failed <= 1, `${failed} new connections to one IP failed`)
 }
 
 function assertFailuresEnd({ failed, lastFailureMs }: Harm, withinMs: number): void {

@@ -13,10 +13,11 @@ export interface RunOptions extends Surroundings {
   readonly print: (text: string) => void
 }
 
-/** These files would disturb the timing of their neighbours. */
+/** These files would disturb the timing of their neighbours, or be disturbed by them. */
 const ALONE = [
   'test/lan/link.test.ts', // It keeps the kernel's lock for links busy, which all namespaces share.
   'test/apiserver/api-ip/keepalived.slow.test.ts', // It starts API servers with a raised priority, and overloads all cores.
+  'test/apiserver/announcing/lan.slow.test.ts', // It bounds the gaps between ARP answers, which grow while a speaker waits for a core.
 ]
 
 const NODE_TEST = [
