@@ -23,7 +23,10 @@ import {
 import type { ApiAnswer, ApiClient } from './client/client.ts'
 import { type Listed, readObjects } from './facts/read-objects.ts'
 
-/** In the order of a restore. Pools follow the claims and reservations, so that no waiting Service takes an address of another. */
+/**
+ * The kinds of a backup, in the order of a restore. Pools come after claims and reservations, because otherwise a pending Service
+ * could get an IP that the backup gives to another.
+ */
 export const SAVED_KINDS = [
   'AddressClaim',
   'AddressReservation',
@@ -39,7 +42,10 @@ export const SAVED_KINDS = [
 
 export type SavedKind = (typeof SAVED_KINDS)[number]
 
-/** An object without its identity, status and namespace. An annotation keeps the lasting parts of its status. */
+/**
+ * An object as a backup stores it: without uid, namespace and status. The parts of the status that must survive are in an
+ * annotation.
+ */
 export interface Saved {
   readonly kind: SavedKind
   readonly name: string
@@ -105,25 +111,25 @@ export function asSaved(kind: SavedKind, found: PlainObject): Saved | { readonly
 
 function withoutRestoreNotes(object: PlainObject): PlainObject {
   const hasNotes = [RESTORE, MOVE].some((name) => at(object, 'metadata', 'annotations', name) !== undefined)
-  return hasNotes ? mergePatch(object, annotating({ [RESTORE]: null, [MOVE]: null })) : object
+  return hasNotes ? mergePatch(object, annotationPatch({ [RESTORE]: null, [MOVE]: null })) : object
 }
 
-const annotating = (annotations: PlainObject): PlainObject => ({ metadata: { annotations } })
+const annotationPatch = (annotations: PlainObject): PlainObject => ({ metadata: { annotations } })
 
-/** Notes on a saved claim which reservations it overrides. */
+/** Annotates a saved claim with the names of the reservations that must not block its restore. */
 export function withOverrides(saved: SavedClaim, overrides: readonly string[]): SavedClaim {
-  const object = mergePatch(saved.object, annotating({ [RESTORE]: JSON.stringify({ overrides }) }))
+  const object = mergePatch(saved.object, annotationPatch({ [RESTORE]: JSON.stringify({ overrides }) }))
   return { ...saved, object, claim: { ...saved.claim, overrides } }
 }
 
 /**
- * Notes a move on the claim of an address, whoever holds it, or removes the move. An address without a claim gets one that has no holder,
- * and so is in cooldown.
+ * Sets or removes the annotation that asks the controller to move an IP, on its AddressClaim, whoever holds it. If the IP has no
+ * claim, this creates one without holders, which puts the IP in cooldown.
  */
 export async function writeMove(client: Client, { address, pool, move }: ClaimView): Promise<ApiAnswer> {
   const kind = 'AddressClaim'
   const name = claimName(address)
-  const note = annotating({ [MOVE]: move === undefined ? null : moveText(move) })
+  const note = annotationPatch({ [MOVE]: move === undefined ? null : moveText(move) })
   const patch = () => client.request({ method: 'PATCH', path: `${pathOf(kind)}/${name}`, patch: 'merge', body: note })
   const patched = await patch()
   if (patched.ok || patched.status !== 404 || move === undefined) return patched
@@ -132,12 +138,12 @@ export async function writeMove(client: Client, { address, pool, move }: ClaimVi
   return created.ok || created.reason !== 'AlreadyExists' ? created : patch()
 }
 
-/** The object with the namespace that it has in this installation. */
+/** Returns the saved object with this namespace set, unless its kind is cluster-scoped. */
 export function inNamespace({ kind, object }: Saved, namespace: string): PlainObject {
   return isClusterWide(kind) ? object : mergePatch(object, { metadata: { namespace } })
 }
 
-/** All objects of the kind, or those of this name. */
+/** Lists the objects of a kind in their saved form. `name` restricts the list to one object. */
 export async function listSaved(
   client: Client,
   kind: SavedKind,
@@ -146,12 +152,12 @@ export async function listSaved(
 ): Promise<readonly Saved[] | Extract<Listed, { failure: string }>> {
   const listed = await readObjects(client, collectionOf(kind, namespace), name && `metadata.name=${name}`)
   if ('failure' in listed) return listed
-  const all: Saved[] = []
+  const savedObjects: Saved[] = []
   for (const saved of listed.objects.flatMap((item) => asSaved(kind, item) ?? [])) {
     if ('invalid' in saved) return { failure: saved.invalid }
-    all.push(saved)
+    savedObjects.push(saved)
   }
-  return all
+  return savedObjects
 }
 
 /** With `isDryRun` the server and its webhooks check the object, and store nothing. */
@@ -167,7 +173,7 @@ export async function createSaved(
   return { ...(await client.request({ method: 'POST', path, body: inNamespace(saved, namespace), warned })), warnings }
 }
 
-/** RFC 7234 §5.5: `299 - "text"`. Kubernetes sends UTF-8, which Node reads as Latin-1. */
+/** Extracts the texts from Warning headers, `299 - "text"` (RFC 7234 §5.5). Kubernetes sends UTF-8, which Node decodes as Latin-1. */
 function readWarnings(header: string): readonly string[] {
   const quoted = Buffer.from(header, 'latin1')
     .toString()
@@ -176,7 +182,9 @@ function readWarnings(header: string): readonly string[] {
 }
 
 /** The names of the Secrets that these BGPPeers need. */
-export function passwordSecretsOf(all: readonly Saved[]): readonly string[] {
-  const names = all.flatMap(({ kind, object }) => (kind === 'BGPPeer' && textAt(object, 'spec', 'passwordSecret', 'name')) || [])
+export function passwordSecretsOf(savedObjects: readonly Saved[]): readonly string[] {
+  const names = savedObjects.flatMap(
+    ({ kind, object }) => (kind === 'BGPPeer' && textAt(object, 'spec', 'passwordSecret', 'name')) || [],
+  )
   return [...new Set(names)].sort()
 }

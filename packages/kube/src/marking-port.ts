@@ -1,4 +1,7 @@
-/** Early marking reaches the API server through this port. It has watches of its own, so a missing right holds up no address. */
+/**
+ * The API access of early marking, which sets the pods of a dead node to not ready before Kubernetes does. It has watches of its
+ * own, so that a missing permission does not block the assignment of IPs.
+ */
 import { createHash } from 'node:crypto'
 import { type Cluster, DONE, staleKinds } from '@clarion/cluster'
 import type { BackendSlice, MarkingFacts, Outcome, PodRef, SpeakerPodView } from '@clarion/core'
@@ -48,6 +51,7 @@ export interface MarkingPortOptions extends Follower {
 
 export class ApiMarkingPort implements MarkingPort {
   readonly #options: MarkingPortOptions
+  /** The nodes that each speaker reports as lost, by the speaker's node. */
   readonly #reports = new Map<string, readonly string[]>()
   readonly #speakers = new Map<string, SpeakerPodView>()
   readonly #slices = new Map<string, BackendSlice>()
@@ -91,9 +95,9 @@ export class ApiMarkingPort implements MarkingPort {
       'ConfigurationState',
       states,
       (object) => ({ view: readLostNodes(object) }),
-      (key, lost) => {
+      (key, lostNodes) => {
         const reporter = speakerOfState(keyParts(key).name)
-        if (reporter !== undefined) set(this.#reports, reporter, lost)
+        if (reporter !== undefined) set(this.#reports, reporter, lostNodes)
       },
     )
     this.#watch<SpeakerPodView>('Pod', pods, KINDS.Pod.read, (key, pod) => set(this.#speakers, key, pod))
@@ -107,7 +111,7 @@ export class ApiMarkingPort implements MarkingPort {
       method: 'PATCH',
       path: `${pathOf('Pod', pod.namespace)}/${encodeURIComponent(pod.name)}/status`,
       patch: 'strategic',
-      // The uid protects a successor with the same name, as in a StatefulSet.
+      // With the uid, the patch cannot hit a new pod of the same name, as in a StatefulSet.
       body: { metadata: { uid: pod.uid }, status: { conditions: [ready] } },
     })
     if (!answer.ok) return outcomeOf(answer)
@@ -124,13 +128,13 @@ export class ApiMarkingPort implements MarkingPort {
     kind: string,
     collection: Collection,
     project: (object: unknown) => Projection<V>,
-    keep: (key: string, view: V | undefined) => void,
+    setView: (key: string, view: V | undefined) => void,
   ): void {
     const sink = new ObjectStore({
       kind,
       project,
       changed: (key, view) => {
-        keep(key, view)
+        setView(key, view)
         this.#onChange()
       },
       fault: (where, message) => {

@@ -1,10 +1,11 @@
+/** Watches and writes the objects behind the webhooks' TLS: the Secret with the certificates, and each caBundle that trusts them. */
 import { DONE } from '@clarion/cluster'
 import type { Outcome } from '@clarion/core'
 import { at, findOtherWriter, isPlainObject, type PlainObject, textAt } from '@clarion/kinds'
 import { outcomeOf } from '../client/failure.ts'
 import { type Follower, type WatchNamed, watchNamed } from '../watch/watch-named.ts'
 
-/** The Secret of the webhooks' certificates: its entries as text, and the version that a write replaces. */
+/** The Secret with the webhooks' certificates: its decoded `data`, and its resourceVersion. */
 export interface CertificateSecret {
   readonly texts: Readonly<Record<string, string>>
   readonly version: string
@@ -12,7 +13,7 @@ export interface CertificateSecret {
 
 export interface CertificateSecretPort {
   readonly watch: WatchNamed<CertificateSecret>
-  /** Replaces these entries if the Secret still has the version that was read; creates it if there was none. */
+  /** Writes these entries, unless the Secret has changed since `seen`. Creates the Secret if `seen` is undefined. */
   write(texts: Readonly<Record<string, string>>, seen: CertificateSecret | undefined): Promise<Outcome>
 }
 
@@ -25,25 +26,29 @@ export function certificateSecret({ namespace, name, ...follower }: CertificateS
   const { client } = follower
   const path = `/api/v1/namespaces/${namespace}/secrets`
   return {
-    watch: watchNamed({ ...follower, path, name, view: secretOf }),
-    async write(texts, seen) {
+    watch: watchNamed({ ...follower, path, name, view: viewSecret }),
+    async write(texts, current) {
       const data = Object.fromEntries(Object.entries(texts).map(([key, text]) => [key, Buffer.from(text).toString('base64')]))
-      const kind = { apiVersion: 'v1', kind: 'Secret' }
+      const typeMeta = { apiVersion: 'v1', kind: 'Secret' }
       const answer =
-        seen === undefined
-          ? await client.request({ method: 'POST', path, body: { ...kind, type: 'Opaque', metadata: { name, namespace }, data } })
+        current === undefined
+          ? await client.request({
+              method: 'POST',
+              path,
+              body: { ...typeMeta, type: 'Opaque', metadata: { name, namespace }, data },
+            })
           : await client.request({
               method: 'PATCH',
               path: `${path}/${name}`,
               patch: 'merge',
-              body: { metadata: { resourceVersion: seen.version }, data },
+              body: { metadata: { resourceVersion: current.version }, data },
             })
       return answer.ok ? DONE : outcomeOf(answer)
     },
   }
 }
 
-function secretOf(object: unknown): CertificateSecret {
+function viewSecret(object: unknown): CertificateSecret {
   const data = at(object, 'data')
   const texts = Object.entries(isPlainObject(data) ? data : {}).map(([key, value]) => [
     key,
@@ -58,18 +63,21 @@ export interface Caller {
   readonly name: string
 }
 
-/** One clientConfig of it, and the authorities that it trusts, as PEM. */
+/** One `clientConfig` of a `Caller`. */
 export interface CallerClient {
+  /** The name of the webhook, or of the CRD. */
   readonly name: string
-  /** namespace/name; undefined if it calls a URL. */
+  /** The Service that the API server calls, as `namespace/name`. Undefined if it calls a URL. */
   readonly service: string | undefined
+  /** The CAs that the API server trusts for this call, as PEM. */
   readonly caBundle: string
 }
 
+/** The state of a `Caller` at one resourceVersion. */
 export interface CallerSeen {
   readonly clients: readonly CallerClient[]
   readonly version: string
-  /** The other program that wrote the object last. */
+  /** The field manager other than Clarion that wrote the object last. */
   readonly otherWriter?: string | undefined
 }
 
@@ -79,39 +87,40 @@ export interface CallerPort {
   trust(clients: readonly CallerClient[], caBundle: string, seen: CallerSeen): Promise<Outcome>
 }
 
-const GROUPS = {
+const COLLECTION_PATHS = {
   ValidatingWebhookConfiguration: '/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations',
   CustomResourceDefinition: '/apis/apiextensions.k8s.io/v1/customresourcedefinitions',
 }
 
 export function callerPort({ kind, name }: Caller, follower: Follower): CallerPort {
-  const path = GROUPS[kind]
+  const path = COLLECTION_PATHS[kind]
   const isCrd = kind === 'CustomResourceDefinition'
   const clientsOf = isCrd ? conversionClient : webhookClients
   return {
-    watch: watchNamed({ ...follower, path, name, view: seenOf }),
-    async trust(clients, text, { version }) {
-      const clientConfig = { caBundle: Buffer.from(text).toString('base64') }
+    watch: watchNamed({ ...follower, path, name, view: viewCaller }),
+    async trust(clients, caBundle, { version }) {
+      const clientConfig = { caBundle: Buffer.from(caBundle).toString('base64') }
       const body: PlainObject = isCrd
         ? { spec: { conversion: { webhook: { clientConfig } } } }
         : { webhooks: clients.map((client) => ({ name: client.name, clientConfig })) }
       const answer = await follower.client.request({
         method: 'PATCH',
         path: `${path}/${name}`,
-        patch: isCrd ? 'merge' : 'strategic', // webhooks are a list by name
+        // A strategic patch merges the webhooks by name, where a merge patch would replace the whole list.
+        patch: isCrd ? 'merge' : 'strategic',
         body: { metadata: { resourceVersion: version }, ...body },
       })
       return answer.ok ? DONE : outcomeOf(answer)
     },
   }
 
-  function seenOf(object: unknown): CallerSeen {
+  function viewCaller(object: unknown): CallerSeen {
     const version = textAt(object, 'metadata', 'resourceVersion') ?? ''
     return { clients: clientsOf(object), version, otherWriter: findOtherWriter(object) }
   }
 }
 
-/** A CRD whose versions are converted without a webhook calls none. */
+/** Returns the clientConfig of the CRD's conversion webhook, or an empty list if it has none. */
 function conversionClient(crd: unknown): readonly CallerClient[] {
   const config = at(crd, 'spec', 'conversion', 'webhook', 'clientConfig')
   return config === undefined ? [] : [clientOf(textAt(crd, 'metadata', 'name'), config)]

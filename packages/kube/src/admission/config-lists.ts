@@ -1,3 +1,4 @@
+/** Lists the configuration objects by kind and name, so that a change can be applied to a copy and validated there. */
 import type {
   BFDProfileSpec,
   BGPAdvertisementSpec,
@@ -28,7 +29,7 @@ export type ConfigKind = keyof ConfigSpecs
 
 export interface ConfigItem<K extends ConfigKind = ConfigKind> {
   readonly object: ConfigObject<ConfigSpecs[K]>
-  /** Its resourceVersion; empty for an object that is not stored yet. */
+  /** The object's resourceVersion. It is empty if the object is not stored yet, or comes from `listsOf`. */
   readonly version: string
 }
 
@@ -44,18 +45,18 @@ export const NO_LISTS: ConfigLists = {
   Community: new Map(),
 }
 
-/** An object as the rules read it, or the faults of its fields. */
+/** Parses a configuration object, or returns which of its fields are invalid. */
 export function readConfigItem<K extends ConfigKind>(kind: K, value: unknown): ConfigItem<K> | { readonly invalid: string } {
-  const read = parseKind(kind, value)
-  if ('invalid' in read) return read
-  const { metadata, spec } = read.object as { metadata: typeof read.object.metadata; spec: ConfigSpecs[K] }
+  const parsed = parseKind(kind, value)
+  if ('invalid' in parsed) return parsed
+  const { metadata, spec } = parsed.object as { metadata: typeof parsed.object.metadata; spec: ConfigSpecs[K] }
   return {
     object: viewConfig({ metadata, spec }),
     version: textAt(value, 'metadata', 'resourceVersion') ?? '',
   }
 }
 
-/** The lists with one object in its place, or without it. */
+/** Returns a copy of the lists in which the named object is set, or removed if `item` is undefined. */
 export function withItem<K extends ConfigKind>(
   lists: ConfigLists,
   kind: K,
@@ -63,12 +64,12 @@ export function withItem<K extends ConfigKind>(
   item: ConfigItem<K> | undefined,
 ): ConfigLists {
   if (item !== undefined) return withItems(lists, kind, [[name, item]])
-  const own = new Map<string, ConfigItem<K>>(lists[kind])
-  own.delete(name)
-  return { ...lists, [kind]: own }
+  const remaining = new Map<string, ConfigItem<K>>(lists[kind])
+  remaining.delete(name)
+  return { ...lists, [kind]: remaining }
 }
 
-/** The lists with objects in their places. */
+/** Returns a copy of the lists in which these objects are added or replaced. */
 export function withItems<K extends ConfigKind>(
   lists: ConfigLists,
   kind: K,
@@ -77,7 +78,6 @@ export function withItems<K extends ConfigKind>(
   return { ...lists, [kind]: new Map<string, ConfigItem<K>>([...lists[kind], ...items]) }
 }
 
-/** As one configuration. */
 export function configObjectsOf(lists: ConfigLists): ConfigObjects {
   return {
     pools: objectsOf(lists.IPAddressPool),
@@ -91,7 +91,7 @@ export function configObjectsOf(lists: ConfigLists): ConfigObjects {
   }
 }
 
-/** The reverse; kinds that are not read are empty. */
+/** The inverse of `configObjectsOf`. Without `bgp`, the lists of the BGP kinds are empty. */
 export function listsOf({ pools, l2Advertisements, bgp }: ConfigObjects): ConfigLists {
   return {
     IPAddressPool: byName(pools),
@@ -111,28 +111,28 @@ function objectsOf<K extends ConfigKind>(list: ReadonlyMap<string, ConfigItem<K>
   return [...list.values()].map(({ object }) => object)
 }
 
-const PAGE = '500'
+const PAGE_SIZE = '500'
 const MAX_PAGES = 20 // 10,000 objects: no cluster has as many of a kind
 
 export interface ListOptions {
   readonly client: Pick<ApiClient, 'request'>
   readonly namespace: string
-  /** Milliseconds that the lists may take. */
+  /** The timeout of each request, in milliseconds. */
   readonly within: number
 }
 
 export interface ConfigListed {
   readonly lists: ConfigLists
-  /** `Kind name`: objects that could not be read, and so are ignored. */
+  /** The objects that could not be parsed and are missing from `lists`, each as `Kind name`. */
   readonly unreadable: readonly string[]
 }
 
-/** Lists these kinds, past every cache; the others stay empty. A kind that the server does not know has no objects. */
+/** Lists these kinds directly from the API server. The lists of other kinds stay empty, as do those whose CRD is not installed. */
 export async function listConfig(kinds: readonly ConfigKind[], options: ListOptions): Promise<ConfigListed | ApiFailure> {
-  const read = await Promise.all(kinds.map(async (kind) => [kind, await listKind(kind, options)] as const))
+  const results = await Promise.all(kinds.map(async (kind) => [kind, await listKind(kind, options)] as const))
   let lists = NO_LISTS
   const unreadable: string[] = []
-  for (const [kind, listed] of read) {
+  for (const [kind, listed] of results) {
     if ('ok' in listed) return listed
     lists = { ...lists, [kind]: listed.items }
     unreadable.push(...listed.unreadable.map((name) => `${kind} ${name}`))
@@ -154,30 +154,28 @@ async function listKind<K extends ConfigKind>(kind: K, { client, namespace, with
 }
 
 async function listAll(client: Pick<ApiClient, 'request'>, path: string, within: number): Promise<unknown[] | ApiFailure> {
-  const all: unknown[] = []
-  let next: Readonly<Record<string, string>> = {}
+  const objects: unknown[] = []
+  let continueQuery: Readonly<Record<string, string>> = {}
   for (let page = 0; page < MAX_PAGES; page++) {
-    const query = withQuery(path, { limit: PAGE, ...next })
+    const query = withQuery(path, { limit: PAGE_SIZE, ...continueQuery })
     const answer = await client.request({ method: 'GET', path: query, within: () => within })
     if (!answer.ok) return answer.status === 404 ? [] : answer
     const items = at(answer.body, 'items') ?? []
     if (!Array.isArray(items)) return noAnswer('NotAnswered', 'the answer is not a list')
-    all.push(...items)
-    const more = textAt(answer.body, 'metadata', 'continue')
-    if (!more) return all
-    next = { continue: more }
+    objects.push(...items)
+    const continueToken = textAt(answer.body, 'metadata', 'continue')
+    if (!continueToken) return objects
+    continueQuery = { continue: continueToken }
   }
   return noAnswer('TooMany', `${path} has more objects than are looked at`)
 }
 
-/** An AddressReservation as the rules read it, or the faults of its fields. */
 export function readReservationObject(value: unknown): ReservationView | { readonly invalid: string } {
-  const read = parseKind('AddressReservation', value)
-  return 'invalid' in read ? read : viewReservation(read.object)
+  const parsed = parseKind('AddressReservation', value)
+  return 'invalid' in parsed ? parsed : viewReservation(parsed.object)
 }
 
-/** An AddressQuota, likewise. */
 export function readQuotaObject(value: unknown): QuotaView | { readonly invalid: string } {
-  const read = parseKind('AddressQuota', value)
-  return 'invalid' in read ? read : viewQuota(read.object)
+  const parsed = parseKind('AddressQuota', value)
+  return 'invalid' in parsed ? parsed : viewQuota(parsed.object)
 }

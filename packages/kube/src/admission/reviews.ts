@@ -1,7 +1,8 @@
+/** Parses and answers the two requests that an API server sends to webhooks: AdmissionReview and ConversionReview. */
 import { convertBgpPeer, isPlainObject, type PlainObject, parseAs } from '@clarion/kinds'
 import * as z from 'zod'
 
-/** The question of an API server to a validating webhook: admission.k8s.io/v1, request of an AdmissionReview. */
+/** The `request` of an AdmissionReview, with which an API server asks a validating webhook about a change. */
 export interface AdmissionRequest {
   readonly uid: string
   readonly kind: string
@@ -17,15 +18,15 @@ export interface AdmissionRequest {
   readonly dryRun: boolean
 }
 
-/** The answer; a refusal has a message. */
+/** A webhook's decision. The change is allowed unless `refused` is set. */
 export interface AdmissionVerdict {
   readonly refused?: { readonly code: 403 | 500; readonly message: string } | undefined
-  /** A line each, shown to the client. */
+  /** Warnings of one line each, which kubectl prints. */
   readonly warnings: readonly string[]
 }
 
 const API_VERSION = 'admission.k8s.io/v1'
-const admission = z.object({
+const admissionReviewSchema = z.object({
   apiVersion: z.literal(API_VERSION),
   kind: z.literal('AdmissionReview'),
   request: z.object({
@@ -40,35 +41,36 @@ const admission = z.object({
   }),
 })
 
-const named = z.object({ metadata: z.object({ name: z.string() }) })
+const namedObjectSchema = z.object({ metadata: z.object({ name: z.string() }) })
 
 export function readAdmissionReview(body: unknown): AdmissionRequest | { readonly invalid: string } {
-  const read = parseAs(admission, body)
-  if ('invalid' in read) return read
-  const { uid, kind, operation, namespace, name, object, oldObject, dryRun } = read.object.request
-  const own = named.safeParse(object ?? oldObject) // a name that the server generates stands only there
+  const parsed = parseAs(admissionReviewSchema, body)
+  if ('invalid' in parsed) return parsed
+  const { uid, kind, operation, namespace, name, object, oldObject, dryRun } = parsed.object.request
+  // With `generateName`, the name is in the object but not in the request.
+  const named = namedObjectSchema.safeParse(object ?? oldObject)
   return {
     uid,
     kind: kind.kind,
     operation,
     namespace,
-    name: own.success ? own.data.metadata.name : name,
+    name: named.success ? named.data.metadata.name : name,
     object: object ?? undefined,
     oldObject: oldObject ?? undefined,
     dryRun: dryRun === true,
   }
 }
 
-/** API servers cut longer ones, and drop all after 4096 characters. */
-const LONGEST_WARNING = 256
+/** API servers may truncate longer warnings, and drop those beyond 4096 characters in total. */
+const MAX_WARNING_LENGTH = 256
 const MAX_WARNINGS = 16
 
 export function admissionAnswer(uid: string, { refused, warnings }: AdmissionVerdict): PlainObject {
-  const shown = warnings.length > MAX_WARNINGS ? MAX_WARNINGS - 1 : warnings.length
+  const shownCount = warnings.length > MAX_WARNINGS ? MAX_WARNINGS - 1 : warnings.length
   const lines = warnings
-    .slice(0, shown)
-    .map((line) => (line.length > LONGEST_WARNING ? `${line.slice(0, LONGEST_WARNING - 1)}…` : line))
-  if (shown < warnings.length) lines.push(`and ${warnings.length - shown} more`)
+    .slice(0, shownCount)
+    .map((line) => (line.length > MAX_WARNING_LENGTH ? `${line.slice(0, MAX_WARNING_LENGTH - 1)}…` : line))
+  if (shownCount < warnings.length) lines.push(`and ${warnings.length - shownCount} more`)
   const status =
     refused === undefined
       ? {}
@@ -77,11 +79,11 @@ export function admissionAnswer(uid: string, { refused, warnings }: AdmissionVer
   return { apiVersion: API_VERSION, kind: 'AdmissionReview', response }
 }
 
-/** Both look the same; MetalLB's CRD requests the older one. */
-const VERSIONS = ['apiextensions.k8s.io/v1', 'apiextensions.k8s.io/v1beta1'] as const
+/** A ConversionReview has the same fields in both versions. MetalLB's CRD asks for v1beta1. */
+const CONVERSION_API_VERSIONS = ['apiextensions.k8s.io/v1', 'apiextensions.k8s.io/v1beta1'] as const
 
-const conversion = z.object({
-  apiVersion: z.enum(VERSIONS),
+const conversionReviewSchema = z.object({
+  apiVersion: z.enum(CONVERSION_API_VERSIONS),
   kind: z.literal('ConversionReview'),
   request: z.object({
     uid: z.string().min(1).max(128),
@@ -92,9 +94,9 @@ const conversion = z.object({
 
 /** The answer to a ConversionReview: every object in the requested version, or none and the reason. */
 export function answerConversion(body: unknown): PlainObject | { readonly invalid: string } {
-  const read = parseAs(conversion, body)
-  if ('invalid' in read) return read
-  const { apiVersion, request } = read.object
+  const parsed = parseAs(conversionReviewSchema, body)
+  if ('invalid' in parsed) return parsed
+  const { apiVersion, request } = parsed.object
   const { uid, desiredAPIVersion, objects } = request
   const converted: PlainObject[] = []
   for (const object of objects) {

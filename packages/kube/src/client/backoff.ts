@@ -1,30 +1,31 @@
 import type { Clock } from '@clarion/program/clock'
 
 /**
- * Waiting between tries: full jitter, a random time up to a limit that doubles, so that many clients of one server do not retry at the same
- * moments.
+ * An exponential backoff with full jitter: each wait is a random time up to a limit that doubles. The jitter keeps the clients of
+ * one server from retrying at the same moment.
  */
 export interface Spacing {
-  /** Milliseconds: the limit of the first wait, and of all. */
+  /** The limit of the first wait, in milliseconds. */
   readonly first: number
+  /** The limit stops doubling at this many milliseconds. */
   readonly longest: number
 }
 
-/** After a failure that may be over soon. */
+/** The backoff for transient failures. */
 export const SOON: Spacing = { first: 100, longest: 10_000 }
 
-/** After an answer that stays until something changes: no permission, no such kind. */
+/** The backoff for failures that last until somebody acts, such as a missing permission or CRD. */
 export const SELDOM: Spacing = { first: 1_000, longest: 30_000 }
 
-const LONGEST_ASKED = 60_000 // ms: the longest wait that a server can request
+const MAX_RETRY_AFTER_MS = 60_000
 
-/** How long to wait before try number `failures` + 1; `asked`: the server's Retry-After, the shortest wait. */
-export function waitAfter(failures: number, spacing: Spacing, random: () => number, asked = 0): number {
+/** Returns the milliseconds to wait after this many failures in a row. The backoff is added to the server's Retry-After. */
+export function waitAfter(failures: number, spacing: Spacing, random: () => number, retryAfterMs = 0): number {
   const limit = Math.min(spacing.longest, spacing.first * 2 ** Math.min(failures - 1, 30))
-  return Math.min(asked, LONGEST_ASKED) + random() * limit
+  return Math.min(retryAfterMs, MAX_RETRY_AFTER_MS) + random() * limit
 }
 
-/** Retry-After (RFC 9110 §10.2.3) in milliseconds: seconds, or a date; `now` is milliseconds since the epoch. */
+/** Parses Retry-After (RFC 9110 §10.2.3), which has seconds or a date, into milliseconds. `now` is milliseconds since the epoch. */
 export function retryAfter(text: string | undefined, now: number): number | undefined {
   if (text === undefined) return undefined
   if (/^\d{1,9}$/.test(text.trim())) return Number(text) * 1_000
@@ -32,15 +33,15 @@ export function retryAfter(text: string | undefined, now: number): number | unde
   return Number.isNaN(date) ? undefined : Math.max(0, date - now)
 }
 
-/** Waits so long, or until the signal. */
+/** Resolves after `ms`, or when the signal is aborted during the wait. */
 export function pause(ms: number, clock: Clock, signal: AbortSignal): Promise<void> {
   return new Promise((resolve) => {
-    const over = () => {
+    const finish = () => {
       cancel()
-      signal.removeEventListener('abort', over)
+      signal.removeEventListener('abort', finish)
       resolve()
     }
-    const cancel = clock.after(ms, over)
-    signal.addEventListener('abort', over)
+    const cancel = clock.after(ms, finish)
+    signal.addEventListener('abort', finish)
   })
 }

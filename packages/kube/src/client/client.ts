@@ -9,36 +9,40 @@ import { ApiTransport, type Dialling, type TransportOptions } from './transport.
 import type { Priority } from './window.ts'
 import { afterAnswer, FIRST_WINDOW, Slots } from './window.ts'
 
-const WRITE_WITHIN = 10_000 // ms for the whole write; the server gives it up after the same time
-const READ_SILENCE = 30_000 // ms without a byte
-const READS_AT_ONCE = 16
-const READ_REPEATS = 2 // after an answer that broke off
-const CLOCKS_MAY_DIFFER = 3_000 // ms: the header Date has whole seconds, and comes late
-/** A command repeats its requests for so long after a 429, however many it makes. The spacing keeps its requests from colliding again. */
-const BUSY_FOR_MS = 30_000
-const WHILE_BUSY: Spacing = { first: 500, longest: 4_000 }
+/** The API server is told a write's timeout too, so that it does not apply the write long after we have given up. */
+const WRITE_TIMEOUT_MS = 10_000
+/** A request fails after this long without a byte. */
+const IDLE_TIMEOUT_MS = 30_000
+const MAX_CONCURRENT_READS = 16
+/** How often a GET is retried if its response breaks off. */
+const MAX_READ_RETRIES = 2
+/** A smaller difference from the server's clock is ignored, because the Date header has whole seconds and arrives late. */
+const CLOCK_TOLERANCE_MS = 3_000
+/** With `waitsIfBusy`, requests are retried for this long after a 429. All requests of the client share this time. */
+const MAX_BUSY_MS = 30_000
+const BUSY_BACKOFF: Spacing = { first: 500, longest: 4_000 }
 
 export interface ClientOptions extends TransportOptions {
-  /** It repeats a request after a 429. The controller and the speakers do not need that, because they plan each request again. */
+  /** Retry a request after a 429. The controller and the speakers do not need this, because they reconcile again. */
   readonly waitsIfBusy?: boolean | undefined
 }
 
 export interface ApiRequest {
   readonly method: 'GET' | 'POST' | 'PATCH' | 'DELETE'
-  /** With its query. */
+  /** The path, including the query. */
   readonly path: string
   readonly body?: PlainObject | undefined
   /** The type of a PATCH: RFC 7386, Kubernetes' strategic merge (lists by key, built-in kinds only), or server-side apply. */
   readonly patch?: 'merge' | 'strategic' | 'apply' | undefined
-  /** The media type of a GET's answer, if it is to be another form of JSON than the whole object. */
+  /** The Accept header of a GET, to ask for another form than whole objects, such as metadata only. */
   readonly accept?: string | undefined
-  /** Called last, when the request is ready to be sent: a sentence refuses it. */
+  /** Called just before the request is sent. If it returns a message, the request fails with `MayNotWrite` instead. */
   readonly lastLook?: (() => string | undefined) | undefined
-  /** Milliseconds that it may take, read when it begins. A write takes 10 s at most. */
+  /** Returns the timeout in milliseconds, when the request leaves the queue. A write gets at most WRITE_TIMEOUT_MS. */
   readonly within?: (() => number) | undefined
-  /** Its place among the writes that wait. */
+  /** The priority of a write in the queue. Reads ignore it. */
   readonly priority?: Priority | undefined
-  /** Receives the headers Warning of a good answer, joined by commas. */
+  /** Receives the Warning headers of a successful response, joined by commas. */
   readonly warned?: ((header: string) => void) | undefined
   /** Gets the length of the answer's text. */
   readonly onLength?: ((characters: number) => void) | undefined
@@ -51,13 +55,16 @@ export interface WatchRequest {
   /** Milliseconds without a byte after which an open request is given up. */
   readonly silence: number
   readonly signal: AbortSignal
-  /** The answer ends by itself and cannot be resumed, as a log. It stays with its server when the watches move. */
+  /**
+   * The response ends by itself and cannot be resumed, like a pod's log. So it is not aborted when the watches move to another
+   * server.
+   */
   readonly isFinite?: boolean
   readonly opened: () => void
   readonly line: (text: string) => void
 }
 
-/** JSON to one API server: one connection, a limit for writes and reads, and every failure as a value. */
+/** A JSON client of the Kubernetes API. It limits concurrent reads and writes, and returns failures instead of throwing them. */
 export class ApiClient {
   readonly #options: ClientOptions
   readonly #transport: ApiTransport
@@ -65,13 +72,13 @@ export class ApiClient {
   readonly #clock: Clock
   readonly #wallNow: () => number
   readonly #writes = new Slots(() => this.#window.size)
-  readonly #reads = new Slots(() => READS_AT_ONCE)
-  readonly #underWay = new Set<AbortController>()
+  readonly #reads = new Slots(() => MAX_CONCURRENT_READS)
+  readonly #inFlight = new Set<AbortController>()
   readonly #closing = new AbortController()
   #window = FIRST_WINDOW
-  /** Until then, on the clock, the server wants no writes. */
-  #quietUntil = 0
-  /** The server has answered every request with 429 since then. */
+  /** Writes wait until this time of `#clock`, because of a Retry-After. */
+  #writesPausedUntil = 0
+  /** When the current series of 429 responses began. */
   #busySince: number | undefined
 
   constructor(options: ClientOptions, shared?: ApiTransport) {
@@ -83,7 +90,7 @@ export class ApiClient {
     this.#wallNow = wallNow
   }
 
-  /** A client on the same connection with limits of its own: its requests do not wait behind a thousand writes of this one. */
+  /** Returns a client on the same connection with queues of its own, so that its requests do not wait behind this client's writes. */
   sibling(): ApiClient {
     return new ApiClient(this.#options, this.#transport)
   }
@@ -93,7 +100,7 @@ export class ApiClient {
     return this.#options.connection.context
   }
 
-  /** The namespace of that context, or of the pod in which this program runs. */
+  /** The namespace of the kubeconfig's context, or of the pod in which this program runs. */
   get namespace(): string | undefined {
     return this.#options.connection.namespace
   }
@@ -103,22 +110,22 @@ export class ApiClient {
     this.#transport.ping()
   }
 
-  /** Is aborted when the server next answers any request after it could not be reached. */
+  /** A signal that fires at the end of an outage, when the server first answers any request again. */
   get returned(): AbortSignal {
     return this.#transport.returned
   }
 
   /**
-   * Milliseconds since the epoch: our own time, unless the server's clock differs much from it. The server's clock wins because it
-   * sets the creation times from which the waits of a restore count, and validates the webhooks' certificate.
+   * Returns milliseconds since the epoch: by the local clock, or by the API server's if the two differ much. The server's clock
+   * wins because it sets the creationTimestamps from which a restore's timeouts count, and validates the webhooks' certificate.
    */
   serverNow(): number {
-    const own = this.#wallNow()
-    const servers = this.#transport.serverNow() ?? own
-    return Math.abs(servers - own) > CLOCKS_MAY_DIFFER ? servers : own
+    const localTime = this.#wallNow()
+    const serverTime = this.#transport.serverNow() ?? localTime
+    return Math.abs(serverTime - localTime) > CLOCK_TOLERANCE_MS ? serverTime : localTime
   }
 
-  /** One request and its whole answer. Never rejects. A write without an answer may have been done. */
+  /** Sends a request and parses the response. Never rejects. A write that got no response may still have been applied. */
   request(request: ApiRequest): Promise<ApiAnswer> {
     return this.#options.waitsIfBusy ? this.#repeatWhileBusy(request) : this.#enqueue(request)
   }
@@ -126,11 +133,11 @@ export class ApiClient {
   /** The server has not processed a request that it answers with 429, so a write may be repeated too. */
   async #repeatWhileBusy(request: ApiRequest): Promise<ApiAnswer> {
     let answer = await this.#enqueue(request)
-    const own = this.#clock.now() + Math.min(BUSY_FOR_MS, request.within?.() ?? BUSY_FOR_MS)
+    const requestDeadline = this.#clock.now() + Math.min(MAX_BUSY_MS, request.within?.() ?? MAX_BUSY_MS)
     for (let tries = 1; !answer.ok && answer.status === 429 && !this.#closing.signal.aborted; tries++) {
       this.#busySince ??= this.#clock.now()
-      const until = Math.min(own, this.#busySince + BUSY_FOR_MS)
-      const ms = waitAfter(tries, WHILE_BUSY, Math.random, answer.retryAfter)
+      const until = Math.min(requestDeadline, this.#busySince + MAX_BUSY_MS)
+      const ms = waitAfter(tries, BUSY_BACKOFF, Math.random, answer.retryAfter)
       if (this.#clock.now() + ms > until) return { ...answer, message: `the server stays too busy (${answer.message})` }
       await pause(ms, this.#clock, this.#closing.signal)
       answer = await this.#enqueue(request)
@@ -141,15 +148,15 @@ export class ApiClient {
 
   #enqueue(request: ApiRequest): Promise<ApiAnswer> {
     return request.method === 'GET'
-      ? this.#reads.run(() => this.#ask(request))
+      ? this.#reads.run(() => this.#sendAuthenticated(request))
       : this.#writes.run(() => this.#write(request), request.priority)
   }
 
-  /** Each line of a streamed answer, until it ends, fails, is silent for too long, or `signal`. Never rejects. */
+  /** Passes each line of a streamed response to `request.line`, until the stream ends, fails, idles or is aborted. Never rejects. */
   async watch(request: WatchRequest): Promise<AnswerEnd> {
-    const left = request.isFinite ? new AbortController().signal : this.#transport.left
-    const end = await this.#stream({ ...request, signal: AbortSignal.any([request.signal, this.#closing.signal, left]) })
-    return !end.ok && end.status === undefined && left.aborted ? left.reason : end
+    const serverLeft = request.isFinite ? new AbortController().signal : this.#transport.left
+    const end = await this.#stream({ ...request, signal: AbortSignal.any([request.signal, this.#closing.signal, serverLeft]) })
+    return !end.ok && end.status === undefined && serverLeft.aborted ? serverLeft.reason : end
   }
 
   async #stream({ path, silence, signal, opened, line }: WatchRequest): Promise<AnswerEnd> {
@@ -157,7 +164,7 @@ export class ApiClient {
       method: 'GET',
       path,
       headers: {},
-      silence: Math.min(silence, READ_SILENCE),
+      silence: Math.min(silence, IDLE_TIMEOUT_MS),
       watchSilence: silence,
       signal,
     })
@@ -167,7 +174,7 @@ export class ApiClient {
     return readLines(head.body, line)
   }
 
-  /** The options for a WebSocket to the server. Rejects with a sentence if there are no credentials. */
+  /** Returns the options for a WebSocket to the server. Rejects if there are no credentials. */
   dialling(path: string, signal?: AbortSignal): Promise<Dialling> {
     return this.#transport.dialling(path, signal)
   }
@@ -175,26 +182,30 @@ export class ApiClient {
   /** Ends all open requests. */
   close(): void {
     this.#closing.abort()
-    for (const exchange of this.#underWay) exchange.abort()
+    for (const exchange of this.#inFlight) exchange.abort()
     if (this.#ownsTransport) this.#transport.close()
   }
 
   async #write(request: ApiRequest): Promise<ApiAnswer> {
-    while (this.#clock.now() < this.#quietUntil && !this.#closing.signal.aborted)
-      await pause(this.#quietUntil - this.#clock.now(), this.#clock, this.#closing.signal)
-    const answer = await this.#ask(request)
+    while (this.#clock.now() < this.#writesPausedUntil && !this.#closing.signal.aborted)
+      await pause(this.#writesPausedUntil - this.#clock.now(), this.#clock, this.#closing.signal)
+    const answer = await this.#sendAuthenticated(request)
     const pushedBack = !answer.ok && (answer.status === 429 || answer.status === 503)
     if (answer.ok || pushedBack) this.#window = afterAnswer(this.#window, { underWay: this.#writes.busy, pushedBack })
     if (!answer.ok && answer.retryAfter !== undefined) {
-      this.#quietUntil = Math.max(this.#quietUntil, this.#clock.now() + Math.min(answer.retryAfter, WRITE_WITHIN))
+      this.#writesPausedUntil = Math.max(
+        this.#writesPausedUntil,
+        this.#clock.now() + Math.min(answer.retryAfter, WRITE_TIMEOUT_MS),
+      )
     }
     return answer
   }
 
-  async #ask(request: ApiRequest): Promise<ApiAnswer> {
+  /** Retries once after a 401, with reloaded credentials, because the token may have been rotated. */
+  async #sendAuthenticated(request: ApiRequest): Promise<ApiAnswer> {
     const first = await this.#exchange(request)
     if (first.ok || first.status !== 401) return first
-    this.#transport.forgetCredentials() // their source may have renewed them
+    this.#transport.forgetCredentials()
     const second = await this.#exchange(request)
     if (second.ok || second.status !== 401) return second
     const why = this.#transport.credentialsFault(this.#wallNow())
@@ -207,52 +218,52 @@ export class ApiClient {
       if ('ok' in login) return login
     }
     const deadline = new AbortController()
-    const within = withinOf(request)
-    const cancel = within === undefined ? () => {} : this.#clock.after(within, () => deadline.abort())
+    const timeoutMs = timeoutMsOf(request)
+    const cancel = timeoutMs === undefined ? () => {} : this.#clock.after(timeoutMs, () => deadline.abort())
     if (this.#closing.signal.aborted) deadline.abort()
-    this.#underWay.add(deadline) // AbortSignal.any costs more than the rest of a request's bookkeeping
+    this.#inFlight.add(deadline) // AbortSignal.any costs more than the rest of a request's bookkeeping
     try {
-      for (let left = request.method === 'GET' ? READ_REPEATS : 0; ; left--) {
-        const head = await this.#transport.send(httpOf(request, within, deadline.signal))
+      for (let retriesLeft = request.method === 'GET' ? MAX_READ_RETRIES : 0; ; retriesLeft--) {
+        const head = await this.#transport.send(toHttpRequest(request, timeoutMs, deadline.signal))
         if ('ok' in head) return head
         if (head.warning !== undefined) request.warned?.(head.warning)
-        const read = await readText(head.body, head.encoding)
-        if (read.ok) request.onLength?.(read.text.length)
-        if (read.ok) return parseAnswer(read.text)
-        if (left === 0 || deadline.signal.aborted) return read
+        const body = await readText(head.body, head.encoding)
+        if (body.ok) request.onLength?.(body.text.length)
+        if (body.ok) return parseAnswer(body.text)
+        if (retriesLeft === 0 || deadline.signal.aborted) return body
       }
     } finally {
       cancel()
-      this.#underWay.delete(deadline)
+      this.#inFlight.delete(deadline)
     }
   }
 }
 
-const PATCHES = {
+const PATCH_CONTENT_TYPES = {
   merge: 'application/merge-patch+json',
   strategic: 'application/strategic-merge-patch+json',
   apply: 'application/apply-patch+yaml', // JSON is YAML
 }
 
-function withinOf({ method, within }: ApiRequest): number | undefined {
-  const max = method === 'GET' ? Number.POSITIVE_INFINITY : WRITE_WITHIN
+function timeoutMsOf({ method, within }: ApiRequest): number | undefined {
+  const max = method === 'GET' ? Number.POSITIVE_INFINITY : WRITE_TIMEOUT_MS
   const ms = Math.min(max, within?.() ?? max)
   return ms === Number.POSITIVE_INFINITY ? undefined : Math.max(1, Math.round(ms)) // 0 would mean the server's own limit
 }
 
-function httpOf(
+function toHttpRequest(
   { method, path, body, patch, accept, lastLook }: ApiRequest,
-  within: number | undefined,
+  timeoutMs: number | undefined,
   signal: AbortSignal,
 ): HttpRequest {
-  const type = patch === undefined ? 'application/json' : PATCHES[patch]
-  const limit = `${path.includes('?') ? '&' : '?'}timeout=${within}ms`
+  const type = patch === undefined ? 'application/json' : PATCH_CONTENT_TYPES[patch]
+  const timeoutQuery = `${path.includes('?') ? '&' : '?'}timeout=${timeoutMs}ms`
   return {
     method,
-    path: method === 'GET' ? path : `${path}${limit}`,
+    path: method === 'GET' ? path : `${path}${timeoutQuery}`,
     headers: body === undefined ? { 'accept-encoding': 'gzip', ...(accept && { accept }) } : { 'content-type': type },
     body: body === undefined ? undefined : toJson(body),
-    silence: READ_SILENCE,
+    silence: IDLE_TIMEOUT_MS,
     signal,
     lastLook,
   }

@@ -10,24 +10,27 @@ import { inCluster } from './kubeconfig/in-cluster.ts'
 import { type KubeconfigContext, readKubeconfig } from './kubeconfig/read-kubeconfig.ts'
 
 export interface ConnectOptions {
-  /** A kubeconfig; without it KUBECONFIG, then the pod's service account, then `~/.kube/config`. */
+  /** The path of a kubeconfig. Without it the order is KUBECONFIG, the pod's service account, and `~/.kube/config`. */
   readonly kubeconfig?: string | undefined
   readonly context?: string | undefined
   readonly env: NodeJS.ProcessEnv
-  /** A person waits: `~/.kube/config` comes before a pod's account, a login plugin may prompt, and a 429 is waited out. */
+  /**
+   * A person runs the program: `~/.kube/config` wins over a pod's service account, a login plugin may prompt, and a 429 is
+   * retried.
+   */
   readonly interactive?: boolean | undefined
-  /** Kubeconfigs that distributions write; one that exists is named if there is no other. */
+  /** Replaces DISTRIBUTION_KUBECONFIGS. */
   readonly ofDistributions?: readonly string[]
-  /** For a command that ends by itself: it waits for a slow or lossy link, and does not look for another server. */
+  /** Tolerate a slow or lossy network instead of checking the server with pings. This suits short-lived commands. */
   readonly isPatient?: boolean | undefined
-  /** `program/version`. */
+  /** The User-Agent header, as `program/version`. */
   readonly userAgent: string
 }
 
-/** Nothing says where a cluster is, and the message has no remedy. */
+/** No kubeconfig was found. The message suggests no fix, so that the caller can add its own. */
 export class NoKubeconfig extends StartRefused {}
 
-/** A client for the API server that kubectl, or a pod, would use. Rejects with a sentence if there is none; sends no request yet. */
+/** Creates a client for the API server that kubectl or a pod would use, without sending a request. Rejects if none is configured. */
 export async function connectApi({ userAgent, isPatient, ...options }: ConnectOptions): Promise<ApiClient> {
   const connection = await findConnection({ ...options, now: systemClock.now })
   return new ApiClient({
@@ -45,48 +48,52 @@ export interface ConnectionOptions extends Omit<ConnectOptions, 'userAgent'> {
   readonly now: () => number
 }
 
-/** Their own kubectl uses them; the administrator owns them. */
-const OF_DISTRIBUTIONS = [
+/** Where distributions put the administrator's kubeconfig. These files are suggested in an error message, but not used unasked. */
+const DISTRIBUTION_KUBECONFIGS = [
   '/etc/rancher/k3s/k3s.yaml',
   '/etc/rancher/rke2/rke2.yaml',
   '/etc/kubernetes/admin.conf',
   '/var/snap/microk8s/current/credentials/client.config',
 ]
 
-/** Finds the API server as kubectl and pods do. Rejects with a sentence if there is none. */
+/** Finds the API server and its credentials as kubectl and pods do. Rejects with a message for the user if there is none. */
 export async function findConnection(options: ConnectionOptions): Promise<Connection> {
-  const { kubeconfig, context, env, now, interactive, ofDistributions = OF_DISTRIBUTIONS } = options
+  const { kubeconfig, context, env, now, interactive, ofDistributions = DISTRIBUTION_KUBECONFIGS } = options
   if (kubeconfig !== undefined) return fromFiles([kubeconfig], options)
   if (env.KUBECONFIG) return fromFiles(env.KUBECONFIG.split(delimiter).filter(Boolean), options)
   // On Windows, HOME is missing or can be another folder than the profile.
-  const places = [env.HOME, env.USERPROFILE].flatMap((home) => (home ? join(home, '.kube', 'config') : []))
-  const own = places.find(existsSync) ?? places[0]
-  if (interactive && own !== undefined && existsSync(own)) return fromFiles([own], options)
+  const homePaths = [env.HOME, env.USERPROFILE].flatMap((home) => (home ? join(home, '.kube', 'config') : []))
+  const homeKubeconfig = homePaths.find(existsSync) ?? homePaths[0]
+  if (interactive && homeKubeconfig !== undefined && existsSync(homeKubeconfig)) return fromFiles([homeKubeconfig], options)
   // A named context may mean another cluster than the pod's own.
   const pod = context ? undefined : await inCluster(env, now)
   if (pod !== undefined) return pod
-  const other = interactive ? ofDistributions.find(existsSync) : undefined
-  if (other !== undefined)
-    throw new StartRefused(`there is no kubeconfig of yours, but one of the cluster: add --kubeconfig ${other}`)
-  if (context && !places.some(existsSync))
+  const adminKubeconfig = interactive ? ofDistributions.find(existsSync) : undefined
+  if (adminKubeconfig !== undefined)
+    throw new StartRefused(`there is no kubeconfig of yours, but one of the cluster: add --kubeconfig ${adminKubeconfig}`)
+  if (context && !homePaths.some(existsSync))
     throw new NoKubeconfig(`there is no kubeconfig with the context ${JSON.stringify(context)}`)
-  if (own === undefined) throw new NoKubeconfig('there is no kubeconfig, and this is not a pod')
-  return fromFiles([own], options)
+  if (homeKubeconfig === undefined) throw new NoKubeconfig('there is no kubeconfig, and this is not a pod')
+  return fromFiles([homeKubeconfig], options)
 }
 
 async function fromFiles(paths: readonly string[], options: ConnectionOptions): Promise<Connection> {
   const context = await readContext(paths, options.context)
   const { authentication } = await import('./kubeconfig/authenticate.ts')
   const credentials = authentication(() => renewContext(paths, context).catch(() => context), options)
-  if (options.interactive) await credentials.read() // a person may need longer than the time limit of a request
+  // Log in now, because a person may need longer than the timeout of the first request.
+  if (options.interactive) await credentials.read()
   return { server: new URL(context.cluster.server), credentials, namespace: context.namespace, context: context.name }
 }
 
-/** A login writes new credentials into the file. Those of another server must not be sent to this one, and a pipe can be read only once. */
-async function renewContext(paths: readonly string[], first: KubeconfigContext): Promise<KubeconfigContext> {
-  if (paths.some((path) => existsSync(path) && !statSync(path).isFile())) return first
-  const present = await readContext(paths, first.name)
-  return present.cluster.server === first.cluster.server ? present : first
+/**
+ * Reads the context again, because a login may have written new credentials into the kubeconfig. Keeps the original if the file
+ * is a pipe, which can be read only once, or if it now names another server, whose credentials must not be sent to this one.
+ */
+async function renewContext(paths: readonly string[], original: KubeconfigContext): Promise<KubeconfigContext> {
+  if (paths.some((path) => existsSync(path) && !statSync(path).isFile())) return original
+  const current = await readContext(paths, original.name)
+  return current.cluster.server === original.cluster.server ? current : original
 }
 
 async function readContext(paths: readonly string[], name: string | undefined): Promise<KubeconfigContext> {
@@ -99,6 +106,6 @@ async function readContext(paths: readonly string[], name: string | undefined): 
       return bytes === undefined ? [] : [{ path, folder: dirname(resolve(path)), text: decodeText(bytes) }]
     }),
   )
-  if (files.every((found) => found.length === 0)) throw new NoKubeconfig(`there is no kubeconfig ${paths.join(', ')}`)
+  if (files.every((file) => file.length === 0)) throw new NoKubeconfig(`there is no kubeconfig ${paths.join(', ')}`)
   return readKubeconfig(files.flat(), name)
 }

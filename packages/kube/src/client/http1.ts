@@ -1,4 +1,7 @@
-/** HTTP/1.1, for proxies and for servers that offer nothing else. Each open request has a connection, and only TCP checks that it lives. */
+/**
+ * The HTTP/1.1 client, for proxies and for servers without HTTP/2. Each open request has its own connection. There are no pings,
+ * so TCP keepalive has to find a dead server.
+ */
 import { Agent as PlainAgent, request as plainRequest, type RequestOptions } from 'node:http'
 import { request, Agent as TlsAgent } from 'node:https'
 import { createSecureContext } from 'node:tls'
@@ -10,15 +13,24 @@ import { sharedLookup } from './shared-lookup.ts'
 import { connectionFault } from './tls-fault.ts'
 import { type TlsOptions, tlsOptionsFor } from './tls-options.ts'
 
-const TCP_KEEPALIVE = 15_000 // ms of silence; a dead peer is noticed at most 10 s later
-/** Node would give each address of a name but the last only 250 ms, which is too little for a distant server. */
-const AGENT = { keepAlive: true, keepAliveMsecs: TCP_KEEPALIVE, autoSelectFamilyAttemptTimeout: 2_000, lookup: sharedLookup }
+/** Keepalive probes begin after this idle time. They find a dead peer at most 10 s later. */
+const TCP_KEEPALIVE_MS = 15_000
+/** By default Node tries one IP of a host name for only 250 ms before the next, which is too little for a distant server. */
+const AGENT_OPTIONS = {
+  keepAlive: true,
+  keepAliveMsecs: TCP_KEEPALIVE_MS,
+  autoSelectFamilyAttemptTimeout: 2_000,
+  lookup: sharedLookup,
+}
 
-/** All its connections are alike; Node would compare them by a text with all certificates, made several times for each request. */
+/**
+ * An agent with a constant key for its socket pool. Node's own key contains all certificates, and is built several times per
+ * request.
+ */
 class OneServerAgent extends TlsAgent {
   constructor(tls: TlsOptions) {
     // Without a shared context each connection parses the certificates, into memory that the garbage collector does not count.
-    super({ ...AGENT, ...tls, secureContext: createSecureContext(tls) })
+    super({ ...AGENT_OPTIONS, ...tls, secureContext: createSecureContext(tls) })
   }
 
   override getName(): string {
@@ -32,7 +44,7 @@ export class Http1Link implements Link {
 
   constructor(server: URL, tls: Tls) {
     this.#server = server
-    this.#agent = server.protocol === 'https:' ? new OneServerAgent(tlsOptionsFor(server, tls)) : new PlainAgent(AGENT)
+    this.#agent = server.protocol === 'https:' ? new OneServerAgent(tlsOptionsFor(server, tls)) : new PlainAgent(AGENT_OPTIONS)
   }
 
   send(http: HttpRequest, credentials: Credentials): Promise<HttpAnswer | ApiFailure> {
@@ -44,41 +56,42 @@ export class Http1Link implements Link {
       port: server.port,
       method: http.method,
       path: pathAt(server, http.path),
+      // Node writes an array of headers as it is. An object would be set field by field, which costs a tenth of the request.
       headers: Object.entries({
         host: server.host,
         ...credentials.headers,
         ...(http.body === undefined ? {} : { 'content-length': String(Buffer.byteLength(http.body)) }),
         ...http.headers,
-      }).flat(), // Node writes a list as it is; it sets fields of an object one by one, which costs a tenth of the request
+      }).flat(),
       timeout: CONNECT_WITHIN_MS,
     }
-    const secure = server.protocol === 'https:'
-    const asked = secure ? request(options) : plainRequest(options)
+    const isTls = server.protocol === 'https:'
+    const outgoing = isTls ? request(options) : plainRequest(options)
     const { promise: answer, resolve } = Promise.withResolvers<HttpAnswer | ApiFailure>()
-    // Destroyed without an error, and not by the option `signal`: a socket whose answer has just ended would emit that error after its
-    // listeners were removed, and end the program.
+    // The request is destroyed without an error, so Node's option `signal` cannot be used. A socket whose response has just ended
+    // would emit that error after its listeners were removed, and crash the program.
     const abort = (): void => {
-      asked.destroy()
+      outgoing.destroy()
       resolve(noAnswer('TimedOut', SILENT)) // While a proxy has not opened the tunnel, no event follows.
     }
     http.signal.addEventListener('abort', abort, { once: true })
-    asked.on('close', () => http.signal.removeEventListener('abort', abort))
-    let silent = false
-    asked.on('timeout', () => {
-      silent = true
+    outgoing.on('close', () => http.signal.removeEventListener('abort', abort))
+    let hasTimedOut = false
+    outgoing.on('timeout', () => {
+      hasTimedOut = true
       closeIdle(agent)
-      asked.destroy()
+      outgoing.destroy()
     })
-    asked.on('socket', (socket) => {
-      const connected = () => void socket.setTimeout(http.silence)
-      if (socket.connecting) socket.once(secure ? 'secureConnect' : 'connect', connected)
-      else connected()
-      socket.setKeepAlive(true, TCP_KEEPALIVE)
+    outgoing.on('socket', (socket) => {
+      const startIdleTimeout = () => void socket.setTimeout(http.silence)
+      if (socket.connecting) socket.once(isTls ? 'secureConnect' : 'connect', startIdleTimeout)
+      else startIdleTimeout()
+      socket.setKeepAlive(true, TCP_KEEPALIVE_MS)
     })
-    asked.on('response', (body) => {
+    outgoing.on('response', (body) => {
       const { statusCode: status = 0, headers } = body
       // Behind a load balancer a new connection may lead to another server.
-      if (status >= 500) asked.shouldKeepAlive = false
+      if (status >= 500) outgoing.shouldKeepAlive = false
       if (http.watchSilence !== undefined) body.socket.setTimeout(http.watchSilence)
       resolve({
         status,
@@ -89,14 +102,15 @@ export class Http1Link implements Link {
         body,
       })
     })
-    asked.on('error', (error) => {
-      const message = silent ? SILENT : connectionFault(error)
-      if (silent) return resolve(noAnswer('TimedOut', message))
-      const wasIdle = asked.reusedSocket && http.method === 'GET' // the server closed the idle connection at this moment
-      if (wasIdle) closeIdle(agent)
-      resolve(noAnswer(wasIdle ? 'Reconnected' : 'Unreachable', message))
+    outgoing.on('error', (error) => {
+      const message = hasTimedOut ? SILENT : connectionFault(error)
+      if (hasTimedOut) return resolve(noAnswer('TimedOut', message))
+      // The server may have closed the idle connection just as we reused it. A GET is safe to send again.
+      const mayRetry = outgoing.reusedSocket && http.method === 'GET'
+      if (mayRetry) closeIdle(agent)
+      resolve(noAnswer(mayRetry ? 'Reconnected' : 'Unreachable', message))
     })
-    asked.end(http.body)
+    outgoing.end(http.body)
     return answer
   }
 
@@ -110,7 +124,7 @@ export class Http1Link implements Link {
   }
 }
 
-/** A connection fell silent or was closed: idle ones may be dead too, and would make the next requests fail. */
+/** Closes the idle connections after another one has failed. They may be dead too, and would make the next requests fail. */
 function closeIdle({ freeSockets }: PlainAgent): void {
   for (const sockets of Object.values(freeSockets)) for (const socket of sockets ?? []) socket.destroy()
 }

@@ -9,7 +9,7 @@ import { connectionFault } from './tls-fault.ts'
 
 const PING_EVERY_MS = 1_000
 const LATE_AFTER_MS = 400
-/** A distant server is late only after this many of its round trips. */
+/** A ping also gets this many round-trip times before it is late, which matters for a distant server. */
 const LATE_AFTER_TRIPS = 4
 const SILENT_AFTER_MS = 5_000
 /** HTTP/2's own window of 64 kB would make a list wait for a round trip sixteen times per megabyte. */
@@ -18,7 +18,7 @@ const WINDOW_BYTES = 1_048_576
 export interface Http2Events {
   /** A ping is overdue. `answered` is aborted when the server is heard after all. */
   late(answered: AbortSignal): void
-  /** It stayed unanswered. */
+  /** The server has sent nothing for SILENT_AFTER_MS after a ping. */
   silent(): void
   /** The server takes no more requests on this connection (GOAWAY). Those that it has taken go on. */
   draining(): void
@@ -33,15 +33,15 @@ export class Http2Link implements Link {
   readonly #clock: Clock
   readonly #events: Http2Events
   readonly #sendsPings: boolean
-  #streams = 0
-  /** The server processes no later stream. */
+  #openStreams = 0
+  /** The last stream that the server will process, according to its GOAWAY. */
   #lastStreamId = Number.POSITIVE_INFINITY
   #isRetired = false
   #hasAnswered = false
   #fault: Error | undefined
   #roundTripMs = 0
-  /** Exists while a ping waits for its answer. */
-  #pinging: AbortController | undefined
+  /** Set while a ping waits for its acknowledgement. */
+  #pendingPing: AbortController | undefined
   #cancelTimer: (() => void) | undefined
 
   constructor(server: URL, dialled: Dialled, clock: Clock, events: Http2Events, sendsPings: boolean) {
@@ -64,9 +64,9 @@ export class Http2Link implements Link {
     this.#session.unref()
   }
 
-  /** A request beyond the server's limit of streams would wait, perhaps behind watches that never end. */
+  /** Whether the server's limit of streams is reached. A further request would wait, perhaps behind watches that never end. */
   get isFull(): boolean {
-    return this.#streams >= (this.#session.remoteSettings?.maxConcurrentStreams ?? Number.POSITIVE_INFINITY)
+    return this.#openStreams >= (this.#session.remoteSettings?.maxConcurrentStreams ?? Number.POSITIVE_INFINITY)
   }
 
   get isOpen(): boolean {
@@ -84,14 +84,15 @@ export class Http2Link implements Link {
     let isSilent = false
     const cancel = (): void => {
       stream.close(constants.NGHTTP2_CANCEL)
-      stream.destroy() // It would wait until the server has read its body.
+      // `close` alone would wait until the server has read the request's body.
+      stream.destroy()
     }
     signal.addEventListener('abort', cancel, { once: true })
     stream.setTimeout(http.silence, () => {
       isSilent = true
       cancel()
     })
-    this.#opened()
+    this.#onStreamOpened()
     if (body !== undefined) stream.end(body)
     return new Promise((resolve) => {
       stream.on('response', (headers) => {
@@ -109,7 +110,7 @@ export class Http2Link implements Link {
       stream.on('error', () => {}) // The event `close` follows.
       stream.on('close', () => {
         signal.removeEventListener('abort', cancel)
-        this.#closed()
+        this.#onStreamClosed()
         if (signal.aborted || isSilent) resolve(noAnswer('TimedOut', SILENT))
         else if (this.#wasNotProcessed(stream)) resolve(NOT_PROCESSED)
         else resolve(noAnswer(wasInUse && !this.isOpen ? 'Reconnected' : 'Unreachable', this.#faultOf(stream)))
@@ -120,36 +121,36 @@ export class Http2Link implements Link {
   /** Pings now, unless a ping is under way. */
   ping(): void {
     const mayPing = this.#sendsPings && !this.#isRetired && !this.#session.destroyed && !this.#session.connecting
-    if (this.#pinging !== undefined || !mayPing) return
-    const pinging = new AbortController()
+    if (this.#pendingPing !== undefined || !mayPing) return
+    const ping = new AbortController()
     const bytesRead = this.#dialled.socket.bytesRead
-    this.#pinging = pinging
+    this.#pendingPing = ping
     // Any byte counts as an answer, because the answer to the ping may stand behind a long list.
     const unlessHeard = (then: () => void) => (): void =>
-      this.#dialled.socket.bytesRead === bytesRead ? then() : this.#heard(pinging)
-    const answered = (error: Error | null, ms = this.#roundTripMs): void => {
+      this.#dialled.socket.bytesRead === bytesRead ? then() : this.#onServerHeard(ping)
+    const onAck = (error: Error | null, ms = this.#roundTripMs): void => {
       if (error !== null) return
       this.#roundTripMs = ms
-      this.#heard(pinging)
+      this.#onServerHeard(ping)
     }
     // Node sends no ping after a GOAWAY. Empty settings are acknowledged too (RFC 9113 §6.5.3), but Node reports a wrong time for them.
-    if (this.isOpen) this.#session.ping(answered)
-    else this.#session.settings({}, (error) => answered(error))
-    const late = (): void => {
-      this.#after(SILENT_AFTER_MS - lateMs, unlessHeard(this.#events.silent))
-      this.#events.late(pinging.signal)
+    if (this.isOpen) this.#session.ping(onAck)
+    else this.#session.settings({}, (error) => onAck(error))
+    const onLate = (): void => {
+      this.#setTimer(SILENT_AFTER_MS - lateMs, unlessHeard(this.#events.silent))
+      this.#events.late(ping.signal)
     }
     const lateMs = Math.min(Math.max(LATE_AFTER_MS, LATE_AFTER_TRIPS * this.#roundTripMs), SILENT_AFTER_MS / 2)
-    this.#after(lateMs, unlessHeard(late))
+    this.#setTimer(lateMs, unlessHeard(onLate))
   }
 
   retire(): void {
     this.#isRetired = true
     this.#stopPinging()
-    if (this.#streams === 0) this.destroy()
+    if (this.#openStreams === 0) this.destroy()
   }
 
-  /** Retires it without waiting for its requests. */
+  /** Resets the connection without waiting for its open requests. */
   abandon(): void {
     this.#isRetired = true
     this.destroy()
@@ -164,45 +165,45 @@ export class Http2Link implements Link {
     socket.destroy() // The session would wait for a server that reads no more.
   }
 
-  #heard(pinging: AbortController): void {
-    if (this.#pinging !== pinging) return
+  #onServerHeard(ping: AbortController): void {
+    if (this.#pendingPing !== ping) return
     this.#stopPinging()
     this.#pingLater()
   }
 
   #pingLater(): void {
-    if (this.#streams > 0) this.#after(PING_EVERY_MS, () => this.ping())
+    if (this.#openStreams > 0) this.#setTimer(PING_EVERY_MS, () => this.ping())
   }
 
   #stopPinging(): void {
     this.#cancelTimer?.()
-    this.#pinging?.abort('over') // Without a reason, Node builds an error with its stack for each ping.
-    this.#pinging = undefined
+    this.#pendingPing?.abort('over') // Without a reason, Node builds an error with its stack for each ping.
+    this.#pendingPing = undefined
   }
 
   /** After a pause of this process, timers run before sockets are read. The second timer lets the sockets go first. */
-  #after(ms: number, run: () => void): void {
+  #setTimer(ms: number, run: () => void): void {
     this.#cancelTimer?.()
     this.#cancelTimer = this.#clock.after(ms, () => {
       this.#cancelTimer = this.#clock.after(1, run)
     })
   }
 
-  /** An idle connection has no timer, and keeps no command of the command line from ending. */
-  #opened(): void {
-    if (this.#streams++ > 0) return
+  /** The first stream starts the pings and references the session. An idle connection has neither, so that a command can exit. */
+  #onStreamOpened(): void {
+    if (this.#openStreams++ > 0) return
     this.#session.ref()
-    if (this.#pinging === undefined) this.#pingLater()
+    if (this.#pendingPing === undefined) this.#pingLater()
   }
 
-  #closed(): void {
-    if (--this.#streams > 0) return
+  #onStreamClosed(): void {
+    if (--this.#openStreams > 0) return
     this.#stopPinging()
     if (this.#isRetired || !this.isOpen) this.destroy()
     else this.#session.unref()
   }
 
-  /** A stream without an id has not left this process. */
+  /** Whether the server has certainly not processed the request. A stream without an id has not even left this process. */
   #wasNotProcessed({ id, rstCode }: ClientHttp2Stream): boolean {
     return rstCode === constants.NGHTTP2_REFUSED_STREAM || (id ?? Number.POSITIVE_INFINITY) > this.#lastStreamId
   }

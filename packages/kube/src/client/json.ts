@@ -9,18 +9,19 @@ declare global {
   }
 }
 
-/** JSON with whole numbers as they are: an int64 exceeds 2^53, where a number is not exact any more. */
+/** Like JSON.stringify, but writes a bigint as a number. An int64 can exceed 2^53, above which JavaScript's numbers are inexact. */
 export function toJson(value: Plain): string {
+  // The fast path has no replacer, which would run for each field. It throws at a bigint, which is rare.
   try {
-    return JSON.stringify(value) // throws at a bigint, which is rare; a function for each field would be slow
+    return JSON.stringify(value)
   } catch {
     return JSON.stringify(value, (_, part: unknown) => (typeof part === 'bigint' ? JSON.rawJSON(String(part)) : part))
   }
 }
 
 /**
- * Sixteen digits that begin a value. Its colon follows a quote, unlike that of an image digest (`sha256:1234…`). V8 searches four times as
- * fast for digits that are spelled out and come first.
+ * Matches a JSON number of sixteen or more digits, which may exceed 2^53. The lookbehind requires the start of a value, so an
+ * image digest (`sha256:1234…`) does not match. V8 searches four times as fast if the digits come first and are spelled out.
  */
 const LONG_NUMBER = /\d\d\d\d\d\d\d\d\d{8}(?<=(?:^|[[,]|"\s*:)\s*-?\d{16})/
 

@@ -1,4 +1,7 @@
-/** What HTTP/1.1 and HTTP/2 have in common for the transport. */
+/**
+ * The interface that http1.ts and http2.ts implement for the transport. A "link" here is a connection to the API server, not a
+ * NIC.
+ */
 import { type ApiFailure, noAnswer } from './failure.ts'
 import type { Credentials } from './kubeconfig/connection.ts'
 import type { Body } from './reading.ts'
@@ -8,34 +11,34 @@ export interface HttpRequest {
   readonly path: string
   readonly headers: Readonly<Record<string, string>>
   readonly body?: string | undefined
-  /** The request fails after so long without a byte. */
-  readonly silence: number // ms
-  /** Makes it a watch, and replaces `silence` after the head of the answer. */
+  /** The idle timeout: the request fails after this many milliseconds without a byte. */
+  readonly silence: number
+  /** The idle timeout of a watch. It replaces `silence` once the response's headers have arrived. */
   readonly watchSilence?: number | undefined
-  /** Ends the request; a request that was sent may still be done. */
+  /** Aborts the request. If it was already sent, the server may still apply it. */
   readonly signal: AbortSignal
-  /** Called when everything is ready to be sent: a reason not to send it. */
+  /** Called just before the request is sent. If it returns a message, the request is not sent. */
   readonly lastLook?: (() => string | undefined) | undefined
 }
 
-/** The head of an answer. The caller reads the body. */
+/** A response whose headers have arrived. The caller reads the body. */
 export interface HttpAnswer {
   readonly status: number
   readonly retryAfter: string | undefined
-  /** The server's clock, as the header Date has it. */
+  /** The Date header, which shows the server's clock. */
   readonly date: string | undefined
-  /** The header Content-Encoding. */
+  /** The Content-Encoding header. */
   readonly encoding: string | undefined
-  /** The headers Warning, joined by commas. */
+  /** The Warning headers, joined by commas. */
   readonly warning?: string | undefined
   readonly body: Body
 }
 
 /** The connections to one server. The failure `Reconnected` means that another connection may bring the answer. */
 export interface Link {
-  /** Never rejects. */
+  /** Resolves when the response's headers arrive, or with a failure of the network. */
   send(http: HttpRequest, credentials: Credentials): Promise<HttpAnswer | ApiFailure>
-  /** No request will follow. The open ones may finish. */
+  /** Closes the link gracefully: open requests may finish, and no new one follows. */
   retire(): void
   destroy(): void
 }
@@ -44,10 +47,11 @@ export const SILENT = 'nothing was heard for too long'
 
 export const NOT_SENT = noAnswer('TimedOut', 'ended before it was sent')
 
-/** RFC 9113 §8.7: such a request may be sent again, whatever its method. */
+/** The failure of a request that the server has not processed. It is safe to retry, whatever its method (RFC 9113 §8.7). */
 export const NOT_PROCESSED = noAnswer('NotProcessed', 'the server refused the stream, or ended the connection before it (GOAWAY)')
 
+/** Returns the host name, without the brackets of an IPv6 address. */
 export const hostOf = (server: URL): string => server.hostname.replace(/^\[|\]$/g, '')
 
-/** A gateway such as Rancher's has the cluster's API below a path. */
+/** Prepends the path of the server's URL. A gateway such as Rancher's serves the cluster's API below a path. */
 export const pathAt = (server: URL, path: string): string => `${server.pathname.replace(/\/$/, '')}${path}`

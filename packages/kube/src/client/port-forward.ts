@@ -1,4 +1,4 @@
-/** A pod's own loopback address, reached through the API server. */
+/** Sends HTTP requests to a port on a pod's loopback address, through the API server, like `kubectl port-forward`. */
 import { request } from 'node:http'
 import { Duplex } from 'node:stream'
 import { WebSocket } from 'ws'
@@ -9,7 +9,8 @@ import { Lines } from './reading.ts'
 import { sharedLookup } from './shared-lookup.ts'
 import { connectionFault } from './tls-fault.ts'
 
-const LONGEST = 8 * 1024 * 1024 // bytes of an answer, or of one line of a stream
+/** The limit of a whole response, or of one line of a stream. */
+const MAX_BODY_BYTES = 8 * 1024 * 1024
 
 export interface PodPort {
   readonly client: Pick<ApiClient, 'dialling'>
@@ -19,7 +20,7 @@ export interface PodPort {
 }
 
 export interface Forwarding extends PodPort {
-  /** With its query. */
+  /** The path, including the query. */
   readonly path: string
   /** Milliseconds for the whole request. */
   readonly within: number
@@ -30,24 +31,24 @@ export type ForwardedAnswer<Body = unknown> = { readonly ok: true; readonly stat
 /** Sends a GET, and resolves when the answer begins. It rejects if there is none. The caller ends the connection by the signal. */
 export type OpenAnswer = (path: string, signal: AbortSignal) => Promise<ForwardedAnswer<AsyncIterable<Buffer>>>
 
-/** JSON from a port of a pod's loopback address. Never rejects. */
+/** Fetches JSON from a port on a pod's loopback address. Never rejects. */
 export const forwardedGet = ({ path, within, ...port }: Forwarding): Promise<ForwardedAnswer> =>
   readJsonAnswer(openForwarded(port), path, within)
 
-/** Never rejects. */
+/** Sends a GET through `open`, parses the response as JSON, and closes the connection. Never rejects. */
 export async function readJsonAnswer(open: OpenAnswer, path: string, withinMs: number): Promise<ForwardedAnswer> {
-  const end = new AbortController()
-  const timer = setTimeout(() => end.abort(), withinMs)
+  const controller = new AbortController()
+  const timer = setTimeout(() => controller.abort(), withinMs)
   try {
-    const answer = await open(path, end.signal)
+    const answer = await open(path, controller.signal)
     return answer.ok ? { ...answer, body: await readJson(answer.body) } : answer
   } catch (error) {
-    return end.signal.aborted
+    return controller.signal.aborted
       ? noAnswer('TimedOut', `no answer within ${withinMs / 1_000} s`)
       : noAnswer('Unreachable', connectionFault(error))
   } finally {
     clearTimeout(timer)
-    end.abort()
+    controller.abort()
   }
 }
 
@@ -66,17 +67,18 @@ export function openForwarded({ client, namespace, pod, port }: PodPort): OpenAn
         for (const [name, value] of Object.entries(headers)) request.setHeader(name, value) // a header may have several values
         request.end()
       },
-      maxPayload: LONGEST,
+      maxPayload: MAX_BODY_BYTES,
       followRedirects: false,
     })
     signal.addEventListener('abort', () => socket.terminate(), { once: true })
-    const channel = channelOf(socket).on('error', () => {}) // its first messages may arrive with the handshake
-    return (await opened(socket, signal)) ?? (await sendGet(channel, path, signal))
+    // Listen before the WebSocket is open, because the first messages may arrive with the handshake.
+    const channel = channelOf(socket).on('error', () => {})
+    return (await awaitHandshake(socket, signal)) ?? (await sendGet(channel, path, signal))
   }
 }
 
-/** Undefined once it is open; else the server's answer. */
-function opened(socket: WebSocket, signal: AbortSignal): Promise<ApiFailure | undefined> {
+/** Resolves with undefined when the WebSocket is open, or with a failure if the server refuses the upgrade. */
+function awaitHandshake(socket: WebSocket, signal: AbortSignal): Promise<ApiFailure | undefined> {
   return new Promise((resolve, reject) => {
     signal.addEventListener('abort', () => reject(signal.reason), { once: true })
     socket.on('error', reject)
@@ -91,23 +93,23 @@ function sendGet(stream: Duplex, path: string, signal: AbortSignal): ReturnType<
   return new Promise((resolve, reject) => {
     if (stream.errored !== null) throw stream.errored
     stream.on('error', reject)
-    const asked = request({ createConnection: () => stream, host: 'localhost', path, signal })
-    asked.on('error', reject)
-    asked.on('response', (body) => resolve({ ok: true, status: body.statusCode ?? 0, body }))
-    asked.end()
+    const outgoing = request({ createConnection: () => stream, host: 'localhost', path, signal })
+    outgoing.on('error', reject)
+    outgoing.on('response', (body) => resolve({ ok: true, status: body.statusCode ?? 0, body }))
+    outgoing.end()
   })
 }
 
-/** Undefined: the body is no JSON. */
+/** Reads the whole body, and returns undefined if it is not JSON. */
 export async function readJson(body: AsyncIterable<Buffer>): Promise<unknown> {
   const pieces: Buffer[] = []
   let length = 0
   for await (const piece of body) {
     length += piece.length
-    if (length > LONGEST) throw new Error('the answer is too long')
+    if (length > MAX_BODY_BYTES) throw new Error('the answer is too long')
     pieces.push(piece)
   }
-  return jsonOf(Buffer.concat(pieces).toString('utf8'))
+  return tryParseJson(Buffer.concat(pieces).toString('utf8'))
 }
 
 /** Yields the value of each whole line, until the body ends or breaks off. */
@@ -116,17 +118,17 @@ export async function* readJsonLines(body: AsyncIterable<Buffer>): AsyncGenerato
   let length = 0
   try {
     for await (const piece of body) {
-      const whole = lines.feed(decoder.decode(piece, { stream: true }))
-      length = whole.length > 0 ? 0 : length + piece.length
-      if (length > LONGEST) throw new Error('the answer is too long')
-      yield* whole.map(jsonOf)
+      const completeLines = lines.feed(decoder.decode(piece, { stream: true }))
+      length = completeLines.length > 0 ? 0 : length + piece.length
+      if (length > MAX_BODY_BYTES) throw new Error('the answer is too long')
+      yield* completeLines.map(tryParseJson)
     }
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'ECONNRESET') throw error
   }
 }
 
-function jsonOf(text: string): unknown {
+function tryParseJson(text: string): unknown {
   try {
     return fromJson(text)
   } catch {
@@ -136,17 +138,17 @@ function jsonOf(text: string): unknown {
 
 /** Kubernetes' subprotocol for streams over a WebSocket: the first byte of each message is its channel. */
 export const PROTOCOL = 'v4.channel.k8s.io'
-const DATA = 0
-const ERROR = 1
-const PORT_LENGTH = 2 // each channel begins with the port's number, little-endian
+const DATA_CHANNEL = 0
+const ERROR_CHANNEL = 1
+const PORT_PREFIX_BYTES = 2 // each channel begins with the port's number, little-endian
 
 /** The one forwarded port of a WebSocket as a stream. It ends with an error if the far side sends one. */
 function channelOf(socket: WebSocket): Duplex {
-  const begun = new Set<number>()
+  const seenChannels = new Set<number>()
   const stream = new Duplex({
     read() {},
     write(chunk: Buffer, _, done) {
-      socket.send(Buffer.concat([Buffer.of(DATA), chunk]), done)
+      socket.send(Buffer.concat([Buffer.of(DATA_CHANNEL), chunk]), done)
     },
     final: (done) => done(), // the protocol cannot close one direction
     destroy(error, done) {
@@ -157,11 +159,11 @@ function channelOf(socket: WebSocket): Duplex {
   socket.on('message', (message: Buffer) => {
     const [channel] = message
     if (channel === undefined) return
-    const rest = message.subarray(1 + (begun.has(channel) ? 0 : PORT_LENGTH))
-    begun.add(channel)
-    if (rest.length === 0) return
-    if (channel === DATA) stream.push(rest)
-    else if (channel === ERROR) stream.destroy(new Error(rest.toString('utf8').slice(0, 500)))
+    const payload = message.subarray(1 + (seenChannels.has(channel) ? 0 : PORT_PREFIX_BYTES))
+    seenChannels.add(channel)
+    if (payload.length === 0) return
+    if (channel === DATA_CHANNEL) stream.push(payload)
+    else if (channel === ERROR_CHANNEL) stream.destroy(new Error(payload.toString('utf8').slice(0, 500)))
   })
   socket.on('close', () => stream.push(null))
   socket.on('error', (error) => stream.destroy(error))

@@ -19,21 +19,22 @@ interface Refusal {
 export class RefusedCredentials {
   #last: Refusal | undefined
 
-  /** The answer for a request that need not be sent. */
+  /** Returns the cached 401 while requests with these credentials are paused. */
   find(credentials: Credentials, now: number): ApiFailure | undefined {
-    const last = this.#lastOf(credentials)
+    const last = this.#lastRefusalOf(credentials)
     return last !== undefined && now < last.until ? last.failure : undefined
   }
 
-  /** `failure` is undefined if the server has accepted them. */
+  /** Records the server's response to these credentials. `failure` is its 401, or undefined if it has accepted them. */
   note(credentials: Credentials, failure: ApiFailure | undefined, now: number): void {
-    const last = this.#lastOf(credentials)
+    const last = this.#lastRefusalOf(credentials)
+    // Requests that were in flight when the pause began do not extend it.
     if (failure !== undefined && last !== undefined && now < last.until) return
     const pauseMs = last === undefined ? 0 : Math.min(Math.max(2 * last.pauseMs, FIRST_PAUSE_MS), LONGEST_PAUSE_MS)
     this.#last = failure && { credentials, failure, pauseMs, until: now + pauseMs }
   }
 
-  #lastOf({ headers, tls }: Credentials): Refusal | undefined {
+  #lastRefusalOf({ headers, tls }: Credentials): Refusal | undefined {
     const former = this.#last?.credentials
     return former !== undefined && isDeepStrictEqual(former.headers, headers) && former.tls.cert === tls.cert
       ? this.#last

@@ -1,30 +1,31 @@
 /**
- * Node runs two look-ups of names at a time, and cancels none. If the first name server is dead, each takes five seconds, and one for
- * every try to connect would make a queue that never drains. So all who wait for a name get the next answer. No answer is cached.
+ * Lets connection attempts share their DNS lookups. Node runs two lookups at a time, and cancels none. If the first name server
+ * is dead, each takes five seconds, so one lookup per attempt would build a queue that never drains. Instead, everyone who waits
+ * for a name gets the next answer. Nothing is cached.
  */
 import { lookup } from 'node:dns'
 import type { LookupFunction } from 'node:net'
 
 /** The second look-up overtakes a first one whose packet was lost. */
-const LOOKUPS_AT_ONCE = 2
+const MAX_LOOKUPS_PER_NAME = 2
 
-interface Question {
+interface PendingQuery {
   running: number
   readonly waiting: Parameters<LookupFunction>[2][]
 }
 
 export function shareLookups(lookUp: LookupFunction): LookupFunction {
-  const questions = new Map<string, Question>()
+  const queries = new Map<string, PendingQuery>()
   return (host, options, onAnswer) => {
     const key = JSON.stringify([host, options])
-    const question = questions.get(key) ?? { running: 0, waiting: [] }
-    questions.set(key, question)
-    question.waiting.push(onAnswer)
-    if (question.running === LOOKUPS_AT_ONCE) return
-    question.running++
+    const query = queries.get(key) ?? { running: 0, waiting: [] }
+    queries.set(key, query)
+    query.waiting.push(onAnswer)
+    if (query.running === MAX_LOOKUPS_PER_NAME) return
+    query.running++
     lookUp(host, options, (...answer) => {
-      if (--question.running === 0) questions.delete(key)
-      for (const waiter of question.waiting.splice(0)) waiter(...answer)
+      if (--query.running === 0) queries.delete(key)
+      for (const waiter of query.waiting.splice(0)) waiter(...answer)
     })
   }
 }

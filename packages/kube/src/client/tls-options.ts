@@ -1,4 +1,4 @@
-/** The options with which Node trusts the servers that Go trusts. OpenSSL and Node do all the verifying. */
+/** TLS options that make Node accept the same server certificates as kubectl. OpenSSL and Node do all the verifying. */
 import { isIP } from 'node:net'
 import { type ConnectionOptions, checkServerIdentity } from 'node:tls'
 import type { Tls } from './kubeconfig/connection.ts'
@@ -12,12 +12,15 @@ export function tlsOptionsFor(server: URL, tls: Tls): TlsOptions {
     ...tls,
     // Each certificate of a configured bundle is trusted, even if the root that has signed it is missing.
     allowPartialTrustChain: tls.ca !== undefined,
-    // An empty name sends none. Node then compares the certificate with the host.
+    // An IP is not allowed in SNI. With an empty name Node sends no SNI, and checks the certificate against the host.
     servername: tls.servername === undefined && isIP(name) !== 0 ? '' : name,
   }
 }
 
-/** A tunnel does not know the server's host, so Node would compare the certificate of an IP address with `localhost`. */
+/**
+ * The options for a connection through a proxy. Its socket lacks the server's host, so Node would check an IP's certificate
+ * against `localhost`.
+ */
 export function tlsOptionsInTunnel(server: URL, tls: Tls): ConnectionOptions {
   return {
     ...tlsOptionsFor(server, tls),
@@ -25,5 +28,5 @@ export function tlsOptionsInTunnel(server: URL, tls: Tls): ConnectionOptions {
   }
 }
 
-/** RFC 6066 §3 forbids a final dot, and Go's servers refuse it. */
+/** Returns the server's name without a trailing dot, which RFC 6066 §3 forbids in SNI and Go's servers refuse. */
 const expectedName = (server: URL, { servername = hostOf(server) }: Tls): string => servername.replace(/\.$/, '')

@@ -1,8 +1,9 @@
 /**
- * The number of parallel writes: the greatest allowed, until the server refuses one (429 of its priority and fairness, or 503); then half
- * of it, and one more after each successful round (RFC 5681's rule for losses). A smaller number would shorten the wait of others, and cost
- * more: on two cores shared with the server, a write among four costs it a fifth more than one among sixteen
- * (docs/design/speed-and-memory.md).
+ * A congestion window for concurrent writes, like TCP's (RFC 5681). It starts at its maximum, halves when the API server pushes
+ * back with a 429 or 503, and grows by one after each successful round.
+ *
+ * A smaller maximum would delay other clients less, but cost the server more: on two shared cores, a write costs it a fifth more
+ * with four in flight than with sixteen (docs/design/speed-and-memory.md).
  */
 export interface Window {
   readonly size: number
@@ -11,21 +12,24 @@ export interface Window {
 }
 
 export interface Answered {
-  /** Parallel writes when it came, this one included. */
+  /** How many writes were in flight when the response came, including its own. */
   readonly underWay: number
-  /** Too many requests, or no capacity (429, 503). */
+  /** The response was a 429 or a 503. */
   readonly pushedBack: boolean
 }
 
-const FEWEST = 2
+const MIN_WINDOW_SIZE = 2
 export const MAX_IN_FLIGHT = 24
-/** Fewer than the conditions that are written at a time, so that events do not take half of a busy server from them. */
-const FEW = 3
+/**
+ * Events have low priority. They get fewer slots than the writes of conditions use, so that they cannot take half of a busy
+ * server.
+ */
+const LOW_PRIORITY_SLOTS = 3
 
 export const FIRST_WINDOW: Window = { size: MAX_IN_FLIGHT, heard: 0 }
 
 export function afterAnswer({ size, heard }: Window, { underWay, pushedBack }: Answered): Window {
-  if (pushedBack) return { size: Math.max(FEWEST, size >> 1), heard: 0 }
+  if (pushedBack) return { size: Math.max(MIN_WINDOW_SIZE, size >> 1), heard: 0 }
   if (underWay < size) return { size, heard } // there was room left: the answer does not show that more would work
   return heard + 1 < size ? { size, heard: heard + 1 } : { size: Math.min(MAX_IN_FLIGHT, size + 1), heard: 0 }
 }
@@ -36,15 +40,15 @@ export function afterAnswer({ size, heard }: Window, { underWay, pushedBack }: A
  */
 export type Priority = 'high' | 'normal' | 'low'
 
-/** Runs so many tasks at a time; the limit is read whenever a task may begin. The others wait in the order of arrival. */
+/** A semaphore with priorities, whose limit may change at any time. Tasks of normal or low priority start in the order of arrival. */
 export class Slots {
-  readonly #count: () => number
+  readonly #limit: () => number
   readonly #waiting: (() => void)[] = []
   readonly #waitingLow: (() => void)[] = []
   #busy = 0
 
-  constructor(count: () => number) {
-    this.#count = count
+  constructor(limit: () => number) {
+    this.#limit = limit
   }
 
   /** The number of running tasks. */
@@ -54,29 +58,29 @@ export class Slots {
 
   async run<T>(task: () => Promise<T>, priority: Priority = 'normal'): Promise<T> {
     await new Promise<void>((begin) => {
-      const line = priority === 'low' ? this.#waitingLow : this.#waiting
-      if (priority === 'high') line.unshift(begin)
-      else line.push(begin)
-      this.#beginWhatMay()
+      const queue = priority === 'low' ? this.#waitingLow : this.#waiting
+      if (priority === 'high') queue.unshift(begin)
+      else queue.push(begin)
+      this.#fillSlots()
     })
     try {
       return await task()
     } finally {
       this.#busy--
-      this.#beginWhatMay()
+      this.#fillSlots()
     }
   }
 
-  #beginWhatMay(): void {
-    for (let begin = this.#next(); begin !== undefined; begin = this.#next()) {
+  #fillSlots(): void {
+    for (let begin = this.#dequeue(); begin !== undefined; begin = this.#dequeue()) {
       this.#busy++
       begin()
     }
   }
 
-  #next(): (() => void) | undefined {
-    const count = this.#count()
-    if (this.#waiting.length > 0) return this.#busy < count ? this.#waiting.shift() : undefined
-    return this.#busy < Math.min(FEW, count / 2) ? this.#waitingLow.shift() : undefined
+  #dequeue(): (() => void) | undefined {
+    const limit = this.#limit()
+    if (this.#waiting.length > 0) return this.#busy < limit ? this.#waiting.shift() : undefined
+    return this.#busy < Math.min(LOW_PRIORITY_SLOTS, limit / 2) ? this.#waitingLow.shift() : undefined
   }
 }

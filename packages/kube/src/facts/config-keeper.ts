@@ -1,4 +1,7 @@
-/** The configuration for announcing: the operator's objects, and the last ones of a missing kind (core, keep-config). */
+/**
+ * Keeps the last configuration in force when its objects vanish by accident, as when a CRD is deleted. `keepConfig` in core
+ * decides. This file gives it the health of the watches, and runs its timer.
+ */
 import { isDeepStrictEqual } from 'node:util'
 import type { Change, Cluster } from '@clarion/cluster'
 import { staleKinds } from '@clarion/cluster'
@@ -6,20 +9,24 @@ import { type ConfigObjects, type KeptConfig, type KeptKind, keepConfig, keepsOb
 import type { Clock } from '@clarion/program/clock'
 
 export interface ConfigKeeper {
+  /** The configuration that is in force. */
   readonly now: KeptConfig
-  /** Takes the configuration that was in force before this program started. `kept`: kinds whose deletion was certainly not meant. */
+  /** Sets the configuration from before this program's start. `kept` lists the kinds whose deletion is known to be accidental. */
   begin(objects: ConfigObjects, kept?: readonly KeptKind[]): void
-  /** Checks again if these changes may matter; none: everything may have changed. Returns whether the configuration changed. */
+  /**
+   * Re-evaluates if one of the changes matters, or if `changes` is left out. Returns whether the configuration in force has
+   * changed.
+   */
   look(changes?: readonly Change[]): boolean
   stop(): void
 }
 
-/** `due`: it is time to check again, although nothing has changed. */
-export function createConfigKeeper(cluster: Cluster, clock: Clock, due: () => void): ConfigKeeper {
+/** `onDue` is called when a deadline of the kept configuration passes. The caller must then call `look`. */
+export function createConfigKeeper(cluster: Cluster, clock: Clock, onDue: () => void): ConfigKeeper {
   let kept = NOTHING_KEPT
-  let cancel = () => {}
+  let cancelTimer = () => {}
 
-  const look = (): boolean => {
+  const reevaluate = (): boolean => {
     const before = kept
     const stale = staleKinds(cluster)
     const missing = stale.filter(({ why }) => why === 'Missing')
@@ -31,10 +38,10 @@ export function createConfigKeeper(cluster: Cluster, clock: Clock, due: () => vo
       now,
       services: cluster.facts.services,
     })
-    cancel()
+    cancelTimer()
     const { openUntil = now, graceUntil = now, bgpDueAt = [] } = kept
-    const coming = [openUntil, graceUntil, ...bgpDueAt].filter((time) => time > now)
-    if (coming.length > 0) cancel = clock.after(Math.min(...coming) - now, due)
+    const deadlines = [openUntil, graceUntil, ...bgpDueAt].filter((time) => time > now)
+    if (deadlines.length > 0) cancelTimer = clock.after(Math.min(...deadlines) - now, onDue)
     return !isSame(before, kept)
   }
 
@@ -42,14 +49,14 @@ export function createConfigKeeper(cluster: Cluster, clock: Clock, due: () => vo
     get now() {
       return kept
     },
-    begin(objects, certain = []) {
-      kept = { objects, kept: certain, openUntil: undefined, graceUntil: clock.now() } // Deletions before the start get no grace.
+    begin(objects, keptKinds = []) {
+      kept = { objects, kept: keptKinds, openUntil: undefined, graceUntil: clock.now() } // Deletions before the start get no grace.
     },
     look(changes) {
       const matters = ({ kind }: Change) => kind === 'config' || kind === 'health' || (kind === 'service' && keepsObjects(kept))
-      return changes?.some(matters) !== false && look()
+      return changes?.some(matters) !== false && reevaluate()
     },
-    stop: () => cancel(),
+    stop: () => cancelTimer(),
   }
 }
 

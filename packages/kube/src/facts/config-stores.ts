@@ -3,7 +3,7 @@ import type { BgpObjects, ConfigObjects } from '@clarion/core'
 import { type BgpKind, KINDS, type WatchedKind } from '@clarion/kinds'
 import type { ObjectStore, ObjectStoreOptions } from '../watch/store.ts'
 
-/** A store as the watches and writers see it. Its views are read from the facts. */
+/** An `ObjectStore` of any kind. `Pick` drops the private fields, which would tie the type to one kind of view. */
 export type Store = Pick<ObjectStore<unknown>, keyof ObjectStore<unknown>>
 
 type Project<V> = ObjectStoreOptions<V>['project']
@@ -13,24 +13,28 @@ export function createConfigStores(
   setConfig: (part: Partial<ConfigObjects>) => void,
   setBgp: (part: Partial<BgpObjects>) => void,
 ): Record<'IPAddressPool' | 'L2Advertisement' | BgpKind, Store> {
-  function storeList<V extends { readonly name: string }>(
+  function createListStore<V extends { readonly name: string }>(
     kind: WatchedKind,
     project: Project<V>,
-    set: (all: V[]) => void,
+    publish: (objects: V[]) => void,
   ): Store {
-    let all: V[] = []
+    let objects: V[] = []
     return createStore(kind, project, (_, view, before) => {
-      const others = all.filter((other) => other !== before)
-      all = view === undefined ? others : [...others, view].sort((a, b) => (a.name < b.name ? -1 : 1))
-      set(all)
+      const others = objects.filter((other) => other !== before)
+      objects = view === undefined ? others : [...others, view].sort((a, b) => (a.name < b.name ? -1 : 1))
+      publish(objects)
     })
   }
   return {
-    IPAddressPool: storeList('IPAddressPool', KINDS.IPAddressPool.read, (pools) => setConfig({ pools })),
-    L2Advertisement: storeList('L2Advertisement', KINDS.L2Advertisement.read, (all) => setConfig({ l2Advertisements: all })),
-    BGPAdvertisement: storeList('BGPAdvertisement', KINDS.BGPAdvertisement.read, (all) => setBgp({ advertisements: all })),
-    BGPPeer: storeList('BGPPeer', KINDS.BGPPeer.read, (peers) => setBgp({ peers })),
-    BFDProfile: storeList('BFDProfile', KINDS.BFDProfile.read, (bfdProfiles) => setBgp({ bfdProfiles })),
-    Community: storeList('Community', KINDS.Community.read, (communities) => setBgp({ communities })),
+    IPAddressPool: createListStore('IPAddressPool', KINDS.IPAddressPool.read, (pools) => setConfig({ pools })),
+    L2Advertisement: createListStore('L2Advertisement', KINDS.L2Advertisement.read, (objects) =>
+      setConfig({ l2Advertisements: objects }),
+    ),
+    BGPAdvertisement: createListStore('BGPAdvertisement', KINDS.BGPAdvertisement.read, (objects) =>
+      setBgp({ advertisements: objects }),
+    ),
+    BGPPeer: createListStore('BGPPeer', KINDS.BGPPeer.read, (peers) => setBgp({ peers })),
+    BFDProfile: createListStore('BFDProfile', KINDS.BFDProfile.read, (bfdProfiles) => setBgp({ bfdProfiles })),
+    Community: createListStore('Community', KINDS.Community.read, (communities) => setBgp({ communities })),
   }
 }

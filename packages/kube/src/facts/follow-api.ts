@@ -1,4 +1,4 @@
-/** Follows an API server for a person: it never writes, and it makes do with the rights that the account has. */
+/** A read-only watch cache for commands. It copes with limited RBAC: a kind that may be listed but not watched is polled. */
 
 import type { Change, FollowedFacts, Unread } from '@clarion/cluster'
 import { collectionOf, isBgpKind, OPTIONAL_KINDS, type WatchedKind } from '@clarion/kinds'
@@ -11,10 +11,10 @@ import { ApiFacts } from './api-facts.ts'
 import { SliceLookUps } from './look-ups.ts'
 import type { ReadApiOptions } from './read-api.ts'
 
-const LIST_EVERY_MS = 10_000
+const POLL_INTERVAL_MS = 10_000
 /** The server ends each watch after 20 to 22 s, so a longer silence proves that the watch is dead, even behind a proxy that answers pings. */
 const TIMING: Timing = { watchSeconds: 20, silence: 28_000 }
-/** A kind that has had no answer for this long is unread, whatever keeps the answer away. */
+/** A kind is reported as unread after this long without data from the server, whatever the cause. */
 const OUTDATED_MS = 27_000
 const DEAD_WATCH = { why: 'Unavailable', message: 'a watch has stopped delivering changes' } as const
 
@@ -33,15 +33,15 @@ export async function followApi(
   const reflectors = new Map<WatchedKind, Reflector>()
   const unread = new Map<string, Unread>()
   const polled = new Set<string>()
-  const deadlines = new Map<WatchedKind, () => void>()
-  const slices = new SliceLookUps({
+  const cancelDeadlines = new Map<WatchedKind, () => void>()
+  const sliceLookUps = new SliceLookUps({
     client,
     clock,
     store: () => facts.stores.EndpointSlice,
     relist: () => reflectors.get('EndpointSlice')?.relist(),
   })
   const newService = (key: string) => {
-    if (reflectors.has('EndpointSlice') && unread.get('EndpointSlice')?.why !== 'Forbidden') slices.look(key)
+    if (reflectors.has('EndpointSlice') && unread.get('EndpointSlice')?.why !== 'Forbidden') sliceLookUps.look(key)
   }
   const facts: ApiFacts = new ApiFacts({ namespace, backsUpServices, changed, emptied() {}, newService, lookUp: undefined })
 
@@ -59,22 +59,22 @@ export async function followApi(
     changed({ kind: 'health' })
   }
 
-  function noteAnswer(kind: WatchedKind): void {
+  function renewDeadline(kind: WatchedKind): void {
     const expire = (): void => {
       if (reflectors.get(kind)?.isAbsent === false && !unread.has(kind)) noteTrouble(kind, DEAD_WATCH)
     }
-    deadlines.get(kind)?.()
-    if (reflectors.has(kind)) deadlines.set(kind, clock.after(OUTDATED_MS, expire))
+    cancelDeadlines.get(kind)?.()
+    if (reflectors.has(kind)) cancelDeadlines.set(kind, clock.after(OUTDATED_MS, expire))
   }
 
   const follow = (kind: WatchedKind) =>
-    new Promise<void>((tried) => {
+    new Promise<void>((resolve) => {
       const reflector = new Reflector({
         client: relistIfWatchFails(
           client,
           clock,
           (isPolled) => notePolled(kind, isPolled),
-          () => noteAnswer(kind),
+          () => renewDeadline(kind),
         ),
         collection: collectionOf(kind, { namespace, speakerSelector, secretName: '' }),
         sink: facts.stores[kind],
@@ -85,9 +85,9 @@ export async function followApi(
         mayBeForbidden: kind === 'ServiceCIDR',
         onTrouble(trouble) {
           // A kind that returns needs a new deadline, also if its watch then stays silent.
-          if (trouble === undefined && unread.has(kind)) noteAnswer(kind)
+          if (trouble === undefined && unread.has(kind)) renewDeadline(kind)
           noteTrouble(kind, trouble)
-          tried()
+          resolve()
         },
       })
       reflectors.set(kind, reflector)
@@ -112,41 +112,44 @@ export async function followApi(
     close() {
       for (const reflector of reflectors.values()) reflector.stop()
       reflectors.clear()
-      for (const cancel of deadlines.values()) cancel()
-      slices.close()
+      for (const cancel of cancelDeadlines.values()) cancel()
+      sliceLookUps.close()
     },
   }
 }
 
-/** A dead watch expires at once, and a forbidden one after a while. That makes the reflector list again. */
+/**
+ * Wraps the client so that a failed watch ends with 410 Gone, which makes the reflector relist. A dead watch does so at once. A
+ * forbidden one first waits for POLL_INTERVAL_MS, which turns the reflector into a poller.
+ */
 function relistIfWatchFails(
   client: ApiClient,
   clock: Clock,
-  note: (isPolled: boolean) => void,
-  noteAnswer: () => void,
+  setPolled: (isPolled: boolean) => void,
+  renewDeadline: () => void,
 ): Pick<ApiClient, 'request' | 'watch'> {
   return {
     async request(request) {
       const answer = await client.request(request)
-      if (answer.ok) noteAnswer()
+      if (answer.ok) renewDeadline()
       return answer
     },
     async watch(request) {
       const opened = () => {
-        note(false)
+        setPolled(false)
         request.opened()
       }
       const line = (text: string) => {
-        noteAnswer()
+        renewDeadline()
         request.line(text)
       }
-      const begun = clock.now()
+      const startedAt = clock.now()
       const end = await client.watch({ ...request, opened, line })
-      if (end.ok) noteAnswer()
-      else if (!request.signal.aborted && clock.now() - begun >= TIMING.silence) return answered(410, undefined, undefined)
+      if (end.ok) renewDeadline()
+      else if (!request.signal.aborted && clock.now() - startedAt >= TIMING.silence) return answered(410, undefined, undefined)
       if (end.ok || end.status !== 403) return end
-      note(true)
-      await pause(LIST_EVERY_MS, clock, request.signal)
+      setPolled(true)
+      await pause(POLL_INTERVAL_MS, clock, request.signal)
       return answered(410, undefined, undefined)
     },
   }

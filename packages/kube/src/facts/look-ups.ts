@@ -13,22 +13,22 @@ export interface LookUpOptions {
 }
 
 /**
- * Looks up Services that the watch for load balancers no longer shows, or that only a claim names: they are deleted, or no load balancers.
- * Each is read by name until the server answers; without an answer it does not count as deleted.
+ * Fetches single Services that the watch of LoadBalancers no longer shows, or that only a claim names. Such a Service is deleted
+ * or has another type. The GET is retried until the server answers, because a failure does not prove a deletion.
  */
 export class LookUps {
   readonly #options: LookUpOptions
   readonly #running = new Map<ServiceKey, Promise<void>>()
-  /** Requested during a look-up, whose answer may be older. */
-  readonly #again = new Set<ServiceKey>()
-  #closed = false
+  /** The Services that were requested again during their GET. They need another, because its response may predate that request. */
+  readonly #requeued = new Set<ServiceKey>()
+  #isClosed = false
 
   constructor(options: LookUpOptions) {
     this.#options = options
   }
 
   look(key: ServiceKey): void {
-    if (this.#running.has(key)) this.#again.add(key)
+    if (this.#running.has(key)) this.#requeued.add(key)
     else this.#running.set(key, this.#run(key))
   }
 
@@ -38,29 +38,30 @@ export class LookUps {
   }
 
   close(): void {
-    this.#closed = true
+    this.#isClosed = true
   }
 
   async #run(key: ServiceKey): Promise<void> {
     do {
-      this.#again.delete(key)
-      await this.#options.store().duringLookUp(() => this.#look(key))
-    } while (this.#again.has(key))
+      this.#requeued.delete(key)
+      await this.#options.store().duringLookUp(() => this.#fetchService(key))
+    } while (this.#requeued.has(key))
     this.#running.delete(key)
   }
 
-  async #look(key: ServiceKey): Promise<void> {
+  async #fetchService(key: ServiceKey): Promise<void> {
     const { client, clock, random } = this.#options
-    for (let failures = 1; !this.#closed; failures++) {
+    for (let failures = 1; !this.#isClosed; failures++) {
       const store = this.#options.store()
-      const known = store.version(key)
+      const cachedVersion = store.version(key)
       const answer = await client.request({ method: 'GET', path: servicePath(key) })
-      if (this.#closed) return
-      if (answer.ok) return store.put(answer.body, known) // it was read after the known version
+      if (this.#isClosed) return
+      // The GET began after `cachedVersion` was known, so the store may take an older object as a sign of a restored etcd.
+      if (answer.ok) return store.put(answer.body, cachedVersion)
       if (answer.status === 404 && answer.reason === 'NotFound') {
-        // Not the 404 of a proxy without a server behind it
-        if (store.version(key) === known) store.drop(key)
-        else this.#again.add(key) // It was recreated meanwhile, or the answer to an older write has come late.
+        // The reason shows that the 404 is from the API server, and not from a proxy without a backend.
+        if (store.version(key) === cachedVersion) store.drop(key)
+        else this.#requeued.add(key) // It was recreated meanwhile, or the answer to an older write has come late.
         return
       }
       const wait = waitAfter(failures, SOON, random, answer.retryAfter)
@@ -69,10 +70,10 @@ export class LookUps {
   }
 }
 
-const GATHER = 100 // ms
-const FEW = 10
-const AFTER_FEW = 1_000 // ms until the next try
-const AFTER_MANY = 10_000
+const BATCH_DELAY_MS = 100
+const MAX_SINGLE_FETCHES = 10
+const PAUSE_AFTER_FETCHES_MS = 1_000
+const PAUSE_AFTER_RELIST_MS = 10_000
 
 export interface SliceLookUpOptions {
   readonly client: Pick<ApiClient, 'request'>
@@ -83,13 +84,13 @@ export interface SliceLookUpOptions {
 }
 
 /**
- * Slices are kept for load balancers only. A new load balancer may have slices that were seen and dropped: they are read again, one by one
- * for a few Services, all of them for many.
+ * Fetches the EndpointSlices of new LoadBalancer Services. The cache drops the slices of other Services, so the watch may have
+ * delivered them too early. A few Services get one request each, and many cause a relist of all slices.
  */
 export class SliceLookUps {
   readonly #options: SliceLookUpOptions
-  readonly #wanted = new Set<ServiceKey>()
-  #cancel: (() => void) | undefined
+  readonly #pending = new Set<ServiceKey>()
+  #cancelTimer: (() => void) | undefined
   #notBefore = 0
   #isClosed = false
 
@@ -98,35 +99,35 @@ export class SliceLookUps {
   }
 
   look(key: ServiceKey): void {
-    this.#wanted.add(key)
+    this.#pending.add(key)
     this.#schedule()
   }
 
   close(): void {
-    this.#cancel?.()
+    this.#cancelTimer?.()
     this.#isClosed = true
   }
 
   #schedule(): void {
-    if (this.#cancel !== undefined || this.#isClosed) return
+    if (this.#cancelTimer !== undefined || this.#isClosed) return
     const { clock } = this.#options
-    this.#cancel = clock.after(Math.max(GATHER, this.#notBefore - clock.now()), () => {
-      this.#cancel = undefined
-      this.#pass()
+    this.#cancelTimer = clock.after(Math.max(BATCH_DELAY_MS, this.#notBefore - clock.now()), () => {
+      this.#cancelTimer = undefined
+      this.#fetchBatch()
     })
   }
 
-  #pass(): void {
+  #fetchBatch(): void {
     const { clock, relist, store } = this.#options
-    const keys = [...this.#wanted]
-    this.#wanted.clear()
-    const many = keys.length > FEW
-    this.#notBefore = clock.now() + (many ? AFTER_MANY : AFTER_FEW)
-    if (many) relist()
-    else void store().duringLookUp(async () => void (await Promise.all(keys.map((key) => this.#ask(key)))))
+    const keys = [...this.#pending]
+    this.#pending.clear()
+    const shouldRelist = keys.length > MAX_SINGLE_FETCHES
+    this.#notBefore = clock.now() + (shouldRelist ? PAUSE_AFTER_RELIST_MS : PAUSE_AFTER_FETCHES_MS)
+    if (shouldRelist) relist()
+    else void store().duringLookUp(async () => void (await Promise.all(keys.map((key) => this.#fetchSlices(key)))))
   }
 
-  async #ask(key: ServiceKey): Promise<void> {
+  async #fetchSlices(key: ServiceKey): Promise<void> {
     const { client, store } = this.#options
     const { namespace, name } = keyParts(key)
     const answer = await client.request({

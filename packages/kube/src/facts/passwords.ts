@@ -4,41 +4,46 @@ import { type Follower, watchNamed } from '../watch/watch-named.ts'
 
 export interface PasswordWatchOptions extends Follower {
   readonly namespace: string
+  /** The map that the watches fill with BGP passwords, by the name of the Secret. */
   readonly passwords: Map<string, PasswordRead>
   readonly changed: () => void
 }
 
-/** Returns a function that follows exactly the given Secrets. Each has its own watch, so a Role can narrow the right to names. */
+/**
+ * Returns a function that sets which Secrets are watched. Each has its own watch, so that a Role can restrict access by
+ * `resourceNames`.
+ */
 export function createPasswordWatch({
   namespace,
   passwords,
   changed,
   ...follower
 }: PasswordWatchOptions): (secrets: ReadonlySet<string>) => void {
-  const stops = new Map<string, () => void>()
+  const stopWatches = new Map<string, () => void>()
 
   const watchSecret = (name: string) => {
     passwords.set(name, { fault: 'SecretNotRead' })
-    const take = (read: PasswordRead | undefined) => {
-      if (read === undefined) passwords.delete(name)
-      else passwords.set(name, read)
+    const setPassword = (password: PasswordRead | undefined) => {
+      if (password === undefined) passwords.delete(name)
+      else passwords.set(name, password)
       changed()
     }
     const watch = watchNamed({ ...follower, path: pathOf('Secret', namespace), name, view: readPassword })
-    return watch(take, (trouble) => {
-      const known = passwords.get(name)
-      const isUnread = known !== undefined && 'fault' in known && known.fault === 'SecretNotRead'
-      if (isUnread && trouble?.why === 'Forbidden') take({ fault: 'SecretForbidden' })
+    return watch(setPassword, (trouble) => {
+      // A password that was read earlier stays in use when its watch fails.
+      const current = passwords.get(name)
+      const isUnread = current !== undefined && 'fault' in current && current.fault === 'SecretNotRead'
+      if (isUnread && trouble?.why === 'Forbidden') setPassword({ fault: 'SecretForbidden' })
     })
   }
 
   return (secrets) => {
-    for (const [name, stop] of stops) {
+    for (const [name, stop] of stopWatches) {
       if (secrets.has(name)) continue
       stop()
-      stops.delete(name)
+      stopWatches.delete(name)
       passwords.delete(name)
     }
-    for (const name of secrets) if (!stops.has(name)) stops.set(name, watchSecret(name))
+    for (const name of secrets) if (!stopWatches.has(name)) stopWatches.set(name, watchSecret(name))
   }
 }

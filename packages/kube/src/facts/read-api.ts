@@ -12,7 +12,7 @@ export interface ReadApiOptions {
   readonly speakerSelector: string
   /** Only the Services and EndpointSlices of this namespace are read. */
   readonly servicesIn?: string
-  /** False: the controller does not read the annotation for backups from Services. */
+  /** If false, the backup annotation of Services is ignored, as a controller with that setting does. */
   readonly backsUpServices?: boolean | undefined
 }
 
@@ -21,17 +21,17 @@ export interface ReadApi {
   readonly unread: readonly Unread[]
 }
 
-/** Reads an API server once: every list as a whole, without a watch or a write. A refused list is not requested again. */
+/** Lists each kind once, without a watch or a write. A kind whose list fails is returned in `unread`. */
 export async function readApi(options: ReadApiOptions): Promise<ReadApi> {
   const { namespace, backsUpServices } = options
   const facts = new ApiFacts({ namespace, backsUpServices, changed() {}, emptied() {}, newService() {}, lookUp: undefined })
   const isSlice = (kind: WatchedKind) => kind === 'EndpointSlice'
-  const first = options.kinds.filter((kind) => !isSlice(kind))
-  const troubles = await Promise.all(first.map((kind) => readOnce(kind, facts, options)))
-  // Slices are kept for known Services.
+  const otherKinds = options.kinds.filter((kind) => !isSlice(kind))
+  const troubles = await Promise.all(otherKinds.map((kind) => readOnce(kind, facts, options)))
+  // EndpointSlices come last, because the cache drops those of unknown Services.
   for (const kind of options.kinds.filter(isSlice)) troubles.push(await readOnce(kind, facts, options))
   const unread = troubles.filter((trouble) => trouble !== undefined)
-  // BGP advertisements are useful alone; the rights may not include the other BGP kinds.
+  // BGPAdvertisements are useful alone, and RBAC may forbid the other BGP kinds.
   const { kinds } = options
   const wasRead = (kind: WatchedKind) => kinds.includes(kind) && !unread.some((failure) => failure.unread === kind)
   if (wasRead('BGPAdvertisement')) facts.beginBgp()
@@ -51,6 +51,7 @@ function readOnce(kind: WatchedKind, facts: ApiFacts, options: ReadApiOptions): 
       timing: TIMING,
       absent: isBgpKind(kind) || kind === 'ServiceCIDR' ? () => {} : undefined,
       mayBeForbidden: kind === 'ServiceCIDR',
+      // The reflector also calls this after a successful list, with undefined.
       onTrouble: (trouble) => {
         reflector.stop()
         resolve(trouble && { unread: kind, ...trouble })

@@ -3,6 +3,7 @@ import type { ApiClient } from '../client/client.ts'
 
 const PAGE_SIZE = 500
 
+/** The result of `readObjects`. `isCut` means that the server has more objects than the `limit`. */
 export type Listed =
   | { readonly objects: readonly PlainObject[]; readonly isCut: boolean }
   | { readonly failure: string; readonly status?: number | undefined }
@@ -11,20 +12,20 @@ export type Listed =
 export async function readObjects(client: Pick<ApiClient, 'request'>, path: string, fieldSelector = ''): Promise<Listed> {
   const [collection, ownQuery] = path.split('?')
   const query = new URLSearchParams(ownQuery)
-  const max = Number(query.get('limit') ?? Infinity)
+  const maxObjects = Number(query.get('limit') ?? Infinity)
   if (fieldSelector !== '') query.set('fieldSelector', fieldSelector)
   const objects: PlainObject[] = []
-  while (objects.length < max) {
-    query.set('limit', String(Math.min(PAGE_SIZE, max - objects.length)))
+  while (objects.length < maxObjects) {
+    query.set('limit', String(Math.min(PAGE_SIZE, maxObjects - objects.length)))
     const answer = await client.request({ method: 'GET', path: `${collection}?${query}` })
     if (!answer.ok) return { failure: answer.message, status: answer.status }
     const items = at(answer.body, 'items')
     // An empty list of metadata has null for its items.
     if (items !== null && !Array.isArray(items)) return { failure: 'the answer is not a list' }
     objects.push(...(items ?? []).filter(isPlainObject))
-    const next = textAt(answer.body, 'metadata', 'continue')
-    if (!next) return { objects, isCut: false }
-    query.set('continue', next)
+    const continueToken = textAt(answer.body, 'metadata', 'continue')
+    if (!continueToken) return { objects, isCut: false }
+    query.set('continue', continueToken)
   }
   return { objects, isCut: true }
 }

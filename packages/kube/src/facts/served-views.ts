@@ -1,4 +1,7 @@
-/** Adds to views what only the objects of an API server have: annotations for backups, a record of their writers, and refused writes. */
+/**
+ * Parses objects with the details that exist at an API server but not in a folder: backup annotations, field managers, and the
+ * controller's report of refused writes.
+ */
 import type { ClaimView, ReservationView, ServiceView } from '@clarion/core'
 import {
   ALLOCATED_FROM_POOL,
@@ -15,35 +18,40 @@ import {
 import type { Projection } from '../watch/store.ts'
 
 export function readService(object: unknown, readsBackup: boolean): Projection<ServiceView> {
-  const read = KINDS.Service.read(object)
-  if ('invalid' in read) return read
-  const view = readsBackup ? withBackup(read.view, read.object.metadata.annotations[BACKUP]) : read.view
-  const isTouched = view.ips.length > 0 && findSetter(object, 'metadata', 'annotations', ALLOCATED_FROM_POOL) !== 'Clarion'
-  return { view: isTouched ? withOtherWriter(view, object) : view }
+  const parsed = KINDS.Service.read(object)
+  if ('invalid' in parsed) return parsed
+  const view = readsBackup ? withBackup(parsed.view, parsed.object.metadata.annotations[BACKUP]) : parsed.view
+  const isPoolAnnotationLost =
+    view.ips.length > 0 && findSetter(object, 'metadata', 'annotations', ALLOCATED_FROM_POOL) !== 'Clarion'
+  return { view: isPoolAnnotationLost ? withOtherWriter(view, object) : view }
 }
 
-/** Only controllers create claims. One that another program has created came from a backup, even if it has a status. */
+/**
+ * Parses a claim, and sets `restoredAt` if it came from a backup. Its field manager shows that: a claim that another program than
+ * Clarion has created counts as restored, even if it has a status.
+ */
 export function readClaim(object: unknown): { readonly view: ClaimView } | { readonly invalid: string } {
-  const read = KINDS.AddressClaim.read(object)
-  if ('invalid' in read) return read
-  const created = read.object.metadata.creationTimestamp
-  const isHandedOver = read.view.awaited?.length === 0
-  const isRestored = created !== undefined && !isHandedOver && findSetter(object, 'spec', 'address') === 'Other'
-  const view = isRestored ? { ...read.view, restoredAt: created } : read.view
+  const parsed = KINDS.AddressClaim.read(object)
+  if ('invalid' in parsed) return parsed
+  const created = parsed.object.metadata.creationTimestamp
+  const awaitsNoHolder = parsed.view.awaited?.length === 0
+  const isRestored = created !== undefined && !awaitsNoHolder && findSetter(object, 'spec', 'address') === 'Other'
+  const view = isRestored ? { ...parsed.view, restoredAt: created } : parsed.view
   return { view: view.isIncomplete ? withOtherWriter(view, object) : view }
 }
 
 export function readReservation(object: unknown): Projection<ReservationView> {
-  const read = KINDS.AddressReservation.read(object)
-  if ('invalid' in read) return read
-  const { view } = read
-  const isSaved = view.chosen.length === 0 || read.object.metadata.annotations[BACKUP] === choiceBackup(view, view.chosen)
-  return { view: isSaved ? view : withOtherWriter({ ...view, lacksBackup: true }, object) }
+  const parsed = KINDS.AddressReservation.read(object)
+  if ('invalid' in parsed) return parsed
+  const { view } = parsed
+  const isBackedUp = view.chosen.length === 0 || parsed.object.metadata.annotations[BACKUP] === choiceBackup(view, view.chosen)
+  return { view: isBackedUp ? view : withOtherWriter({ ...view, lacksBackup: true }, object) }
 }
 
+/** Parses a ConfigurationState, which is the report of a speaker or of the controller. */
 export function readState(object: unknown): Projection<SpeakerReport | ControllerReport> {
-  const read = KINDS.ConfigurationState.read(object)
-  return 'invalid' in read ? read : { view: read.view ?? viewControllerReport(read.object) }
+  const parsed = KINDS.ConfigurationState.read(object)
+  return 'invalid' in parsed ? parsed : { view: parsed.view ?? viewControllerReport(parsed.object) }
 }
 
 function withOtherWriter<V extends ServiceView | ClaimView | ReservationView>(view: V, object: unknown): V {

@@ -1,38 +1,39 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { ClusterHealth, EmptiedKind, StaleKind, StaleReason } from '@clarion/cluster'
 
-/** The state of each kind's watch. */
+/** Tracks which kinds have a broken watch, and which have lost all their objects at once. */
 export class Health {
   readonly #stale = new Map<string, StaleKind>()
   readonly #emptied = new Map<string, EmptiedKind>()
   readonly #wallNow: () => number
-  readonly #changed: (stale: StaleKind | undefined, kind: string) => void
+  readonly #onChange: (stale: StaleKind | undefined, kind: string) => void
 
-  /** Before its first list every kind is stale. `changed` is called when the state changes, not for each failure. */
-  constructor(kinds: readonly string[], wallNow: () => number, changed: (stale: StaleKind | undefined, kind: string) => void) {
+  /** Every kind is stale until its first list. `onChange` is called when a kind's state changes, not for each failure. */
+  constructor(kinds: readonly string[], wallNow: () => number, onChange: (stale: StaleKind | undefined, kind: string) => void) {
     this.#wallNow = wallNow
-    this.#changed = changed
+    this.#onChange = onChange
     for (const kind of kinds) this.#stale.set(kind, { kind, why: 'NotRead', message: 'not read yet', since: wallNow() })
   }
 
   stale(kind: string, why: StaleReason, message: string): void {
     const before = this.#stale.get(kind)
     if (before?.why === why) return
-    const now = { kind, why, message, since: before?.since ?? this.#wallNow() }
-    this.#stale.set(kind, now)
-    this.#changed(now, kind)
+    const entry = { kind, why, message, since: before?.since ?? this.#wallNow() }
+    this.#stale.set(kind, entry)
+    this.#onChange(entry, kind)
   }
 
   current(kind: string): void {
-    if (this.#stale.delete(kind)) this.#changed(undefined, kind)
+    if (this.#stale.delete(kind)) this.#onChange(undefined, kind)
   }
 
+  /** Records that a relist has found all objects of the kind gone. Undefined means that it has objects again. */
   emptied(kind: string, lost: Pick<EmptiedKind, 'lost' | 'rewound'> | undefined): void {
-    const now = lost === undefined ? undefined : { kind, ...lost, since: this.#wallNow() }
-    if (isDeepStrictEqual(now, this.#emptied.get(kind))) return
-    if (now === undefined) this.#emptied.delete(kind)
-    else this.#emptied.set(kind, now)
-    this.#changed(this.#stale.get(kind), kind)
+    const entry = lost === undefined ? undefined : { kind, ...lost, since: this.#wallNow() }
+    if (isDeepStrictEqual(entry, this.#emptied.get(kind))) return
+    if (entry === undefined) this.#emptied.delete(kind)
+    else this.#emptied.set(kind, entry)
+    this.#onChange(this.#stale.get(kind), kind)
   }
 
   get(): ClusterHealth {

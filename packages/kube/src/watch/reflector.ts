@@ -1,8 +1,10 @@
 /**
- * During an outage each watch backs off, and the first answer to any request ends all these waits within a second.
+ * Lists and watches one collection, like client-go's Reflector. It also notices when the server's resourceVersions go back
+ * ("rewound"), as after a restore of etcd. During an outage each watch backs off, and the first response to any request of the
+ * client ends all these waits within a second.
  *
- * Parsing and checking the lists of Services and claims, with their garbage collection, takes two thirds of a restarted controller's
- * start. Neither smaller pages nor a larger young generation shorten that measurably.
+ * Parsing and checking the lists of Services and claims, with their garbage collection, takes two thirds of a restarted
+ * controller's start. Neither smaller pages nor a larger young generation shorten that measurably.
  */
 import type { StaleReason } from '@clarion/cluster'
 import { at, type Collection, textAt, withQuery } from '@clarion/kinds'
@@ -13,14 +15,18 @@ import { type ApiFailure, answered, isOutage, noAnswer } from '../client/failure
 import { fromJson } from '../client/json.ts'
 import { isNewer, type Sink } from './store.ts'
 
-/** A page is in memory as bytes, text and objects at once, and a Node is ten times as large as a Service. */
+/**
+ * The target size of a list's page, which is in memory as bytes, text and objects at once. A fixed number of objects would not
+ * do, because a Node is ten times as large as a Service.
+ */
 const PAGE_CHARACTERS = 600_000
 const PAGE_OBJECTS = { least: 25, most: 500 }
-/** A starting server answers 403 until it has read its roles. So long after an outage, no refusal counts as lasting. */
-const STARTING_MS = 15_000
-/** The watches of all nodes spread their return to a server over this time. */
-const RETURN_WITHIN_MS = 1_000
-const BRIEF = 2_000 // ms: a shorter watch counts as a failure, whatever its end
+/** A starting server answers 403 until it has loaded RBAC. So for this long after an outage, a 403 may be transient. */
+const SERVER_STARTUP_MS = 15_000
+/** After an outage, watches reconnect at a random moment within this time, so that not all nodes hit the server at once. */
+const RECONNECT_JITTER_MS = 1_000
+/** A shorter watch counts as a failure even if it ends cleanly. Otherwise it would be reopened in a tight loop. */
+const MIN_HEALTHY_WATCH_MS = 2_000
 
 export interface Timing {
   /** Seconds until the server closes a watch regularly. */
@@ -41,11 +47,11 @@ export interface ReflectorOptions {
   readonly clock: Clock
   readonly random: () => number
   readonly timing: Timing
-  /** The collection is followed, or why not. */
+  /** Called with the reason when the cache goes stale, and with undefined after each successful list or start of a watch. */
   readonly onTrouble: (trouble: { readonly why: StaleReason; readonly message: string } | undefined) => void
-  /** A server without the kind is normal: there are no objects then; called when that is new. */
+  /** If set, the kind is optional: a 404 counts as an empty list. The function is called when the kind becomes absent. */
   readonly absent?: ((failure: ApiFailure) => void) | undefined
-  /** A refusal counts as absence too: older roles do not allow the kind. */
+  /** With `absent`, a 403 counts like a 404, because the roles of older releases do not allow the kind. */
   readonly mayBeForbidden?: boolean | undefined
   /** Called before the first object of a list that is older than what the server sent earlier. */
   readonly rewound?: (() => void) | undefined
@@ -55,28 +61,28 @@ export interface ReflectorOptions {
 export class Reflector {
   readonly #options: ReflectorOptions
   readonly #stop = new AbortController()
-  readonly #read = Promise.withResolvers<void>()
-  /** It is resolved by the next list that is whole, or that the server refuses. */
-  #listed = Promise.withResolvers<void>()
-  /** It ends the wait after a failure. */
-  #waiting = new AbortController()
+  readonly #firstList = Promise.withResolvers<void>()
+  /** Resolved when the next list completes, or the server lacks or forbids the kind. */
+  #nextList = Promise.withResolvers<void>()
+  /** Aborting it cuts the current backoff short. */
+  #backoffAbort = new AbortController()
   #failures = 0
-  #fruitless = 0
-  #opened = false
+  /** How many watches in a row have ended early although the server had answered. */
+  #shortWatches = 0
+  #hasWatchOpened = false
   /** When the last wait after an outage ended. */
   #outageAt = Number.NEGATIVE_INFINITY
-  #watching: AbortController | undefined
-  /** The last known version; undefined: a list is due. */
+  #watchAbort: AbortController | undefined
+  /** The resourceVersion from which the watch resumes. Undefined means that a list is due. */
   #version: string | undefined
-  /** Requested during a list, which may have passed the objects in question. */
-  #again = false
+  /** Set by `relist`. A list that is already running does not count, because it may be past the objects that the caller needs. */
+  #isRelistRequested = false
   #newest = '0'
-  /** The connection broke: the next server may have an older history. */
-  #doubt = false
-  /** A page's token expired: the next list comes in one piece. */
-  #whole = false
-  /** The server does not know the kind, and that is normal. */
-  #absent = false
+  /** Set when a watch breaks, because the next server may have an older history. */
+  #mustCheckVersion = false
+  /** Set when a continue token has expired, which could happen again with a paginated list. */
+  #mustListUnpaged = false
+  #isAbsent = false
 
   constructor(options: ReflectorOptions) {
     this.#options = options
@@ -84,87 +90,91 @@ export class Reflector {
 
   /** Resolves after the first full list. */
   get read(): Promise<void> {
-    return this.#read.promise
+    return this.#firstList.promise
   }
 
-  /** The newest version that the server ever sent. */
+  /** The highest resourceVersion that the server has sent, from the last complete list on. */
   get newest(): string {
     return this.#newest
   }
 
   /** Whether the server did not have the kind at the last attempt. */
   get isAbsent(): boolean {
-    return this.#absent
+    return this.#isAbsent
   }
 
   /** Runs until stopped. */
   async run(): Promise<void> {
     const { clock } = this.#options
     while (!this.#stop.signal.aborted) {
-      const begun = clock.now()
-      const watched = this.#version !== undefined
-      this.#opened = false
-      this.#waiting = new AbortController()
-      const failure = watched ? await this.#watch() : await this.#list()
+      const startedAt = clock.now()
+      const isWatch = this.#version !== undefined
+      this.#hasWatchOpened = false
+      this.#backoffAbort = new AbortController()
+      const failure = isWatch ? await this.#watch() : await this.#list()
       if (this.#stop.signal.aborted) return
-      const times = this.#count(failure, watched, clock.now() - begun)
-      if (times > 0 && !this.#waiting.signal.aborted) await this.#waitAfter(failure, times)
+      const failures = this.#countFailures(failure, isWatch, clock.now() - startedAt)
+      if (failures > 0 && !this.#backoffAbort.signal.aborted) await this.#backOff(failure, failures)
     }
   }
 
-  async #waitAfter(failure: ApiFailure | undefined, times: number): Promise<void> {
+  async #backOff(failure: ApiFailure | undefined, failures: number): Promise<void> {
     const { client, clock, random } = this.#options
-    const { signal: stopped } = this.#waiting
-    const ms = waitAfter(times, isLasting(failure) ? SELDOM : SOON, random, failure?.retryAfter)
+    const { signal: stopped } = this.#backoffAbort
+    const ms = waitAfter(failures, isLasting(failure) ? SELDOM : SOON, random, failure?.retryAfter)
     if (failure === undefined || !isOutage(failure)) return pause(ms, clock, stopped)
     const due = clock.now() + ms
     const returned = failure.retryAfter === undefined ? client.returned : undefined
     await pause(ms, clock, returned === undefined ? stopped : AbortSignal.any([stopped, returned]))
-    const left = due - clock.now()
-    if (returned?.aborted && left > 0 && !stopped.aborted)
-      await pause(Math.min(left, random() * RETURN_WITHIN_MS), clock, stopped)
+    // If the server came back early, the rest of the backoff is replaced by a short jitter.
+    const remainingMs = due - clock.now()
+    if (returned?.aborted && remainingMs > 0 && !stopped.aborted)
+      await pause(Math.min(remainingMs, random() * RECONNECT_JITTER_MS), clock, stopped)
     this.#outageAt = clock.now()
   }
 
   #mayBeStarting(): boolean {
-    return this.#options.clock.now() < this.#outageAt + STARTING_MS
+    return this.#options.clock.now() < this.#outageAt + SERVER_STARTUP_MS
   }
 
-  /** Reads everything again. */
+  /** Ends the current watch and lists again, after any backoff that is running. */
   relist(): void {
-    this.#again = true
+    this.#isRelistRequested = true
     this.#version = undefined
-    this.#watching?.abort()
+    this.#watchAbort?.abort()
   }
 
-  /** Reads everything again at once. Resolves after that list, or when the server lacks or forbids the kind. */
+  /** Like `relist`, but skips the backoff. Resolves after that list, or when the server lacks or forbids the kind. */
   relistNow(): Promise<void> {
     this.relist()
-    this.#waiting.abort()
-    return this.#listed.promise
+    this.#backoffAbort.abort()
+    return this.#nextList.promise
   }
 
   #noteListed(): void {
-    this.#listed.resolve()
-    this.#listed = Promise.withResolvers()
+    this.#nextList.resolve()
+    this.#nextList = Promise.withResolvers()
   }
 
   stop(): void {
     this.#stop.abort()
-    this.#waiting.abort()
-    this.#listed.resolve()
-    this.#watching?.abort()
+    this.#backoffAbort.abort()
+    this.#nextList.resolve()
+    this.#watchAbort?.abort()
   }
 
-  /** The number of failures in a row; 0: none. A server that answers but whose watches fail is counted separately. */
-  #count(failure: ApiFailure | undefined, watched: boolean, took: number): number {
-    if (watched && took >= BRIEF) {
-      this.#fruitless = this.#failures = 0
+  /**
+   * Records the result of a list or watch, and returns the number of consecutive failures for the backoff. Short watches have
+   * their own counter, which a successful list between them does not reset.
+   */
+  #countFailures(failure: ApiFailure | undefined, isWatch: boolean, durationMs: number): number {
+    if (isWatch && durationMs >= MIN_HEALTHY_WATCH_MS) {
+      this.#shortWatches = this.#failures = 0
       return failure === undefined ? 0 : 1
     }
-    if (watched && (this.#opened || failure?.status === 410)) {
+    if (isWatch && (this.#hasWatchOpened || failure?.status === 410)) {
       this.#failures = 0
-      return ++this.#fruitless
+      return ++this.#shortWatches
     }
     const isToldToWait = isLasting(failure) || (failure?.retryAfter ?? 0) > 0
     if (isToldToWait && this.#mayBeStarting()) this.#failures = 0
@@ -176,54 +186,59 @@ export class Reflector {
     const { client, collection, sink } = this.#options
     let limit = collection.hasLargeObjects ? PAGE_OBJECTS.least : PAGE_OBJECTS.most
     let characters = 0
-    let next: Readonly<Record<string, string>> | undefined
-    this.#again = false
+    let continueQuery: Readonly<Record<string, string>> | undefined
+    this.#isRelistRequested = false
     for (;;) {
       const answer = await client.request({
         method: 'GET',
-        path: withQuery(collection.path, { ...collection.query, ...(!this.#whole && { limit: String(limit) }), ...next }),
+        path: withQuery(collection.path, {
+          ...collection.query,
+          ...(!this.#mustListUnpaged && { limit: String(limit) }),
+          ...continueQuery,
+        }),
         onLength: (length) => {
           characters = length
         },
       })
       if (this.#stop.signal.aborted) return undefined
       if (!answer.ok) {
-        if (answer.status !== 410 || next === undefined || this.#whole) return this.#failed(answer)
-        this.#whole = true
+        if (answer.status !== 410 || continueQuery === undefined || this.#mustListUnpaged) return this.#reportFailure(answer)
+        this.#mustListUnpaged = true
         return this.#list()
       }
       const items = at(answer.body, 'items') ?? [] // an empty list may be null
       const version = textAt(answer.body, 'metadata', 'resourceVersion')
-      if (version === undefined || !Array.isArray(items)) return this.#failed(noAnswer('NotAnswered', 'the answer is not a list'))
+      if (version === undefined || !Array.isArray(items))
+        return this.#reportFailure(noAnswer('NotAnswered', 'the answer is not a list'))
       const isRewound = isNewer(this.#newest, version)
-      if (next === undefined && isRewound) this.#options.rewound?.()
-      if (next === undefined) sink.begin(isRewound)
+      if (continueQuery === undefined && isRewound) this.#options.rewound?.()
+      if (continueQuery === undefined) sink.begin(isRewound)
       for (const item of items) sink.put(item, version)
-      const more = textAt(answer.body, 'metadata', 'continue')
-      if (more) {
-        next = { continue: more }
-        if (items.length > 0) limit = fitPage(characters / items.length)
+      const continueToken = textAt(answer.body, 'metadata', 'continue')
+      if (continueToken) {
+        continueQuery = { continue: continueToken }
+        if (items.length > 0) limit = pageSizeFor(characters / items.length)
         continue
       }
       sink.end(version)
       this.#newest = version
-      this.#version = this.#again ? undefined : version
-      this.#whole = this.#doubt = this.#absent = false
+      this.#version = this.#isRelistRequested ? undefined : version
+      this.#mustListUnpaged = this.#mustCheckVersion = this.#isAbsent = false
       this.#options.onTrouble(undefined)
-      this.#read.resolve()
-      if (!this.#again) this.#noteListed()
+      this.#firstList.resolve()
+      if (!this.#isRelistRequested) this.#noteListed()
       return undefined
     }
   }
 
   async #watch(): Promise<ApiFailure | undefined> {
     const { client, collection, clock, random, timing, onTrouble } = this.#options
-    const checked = this.#doubt ? await this.#check() : undefined
-    if (checked !== undefined || this.#version === undefined) return checked
-    const watching = new AbortController()
-    this.#watching = watching
-    const begun = clock.now()
-    let wrong: ApiFailure | undefined
+    const checkFailure = this.#mustCheckVersion ? await this.#checkServerVersion() : undefined
+    if (checkFailure !== undefined || this.#version === undefined) return checkFailure
+    const watchAbort = new AbortController()
+    this.#watchAbort = watchAbort
+    const startedAt = clock.now()
+    let eventFailure: ApiFailure | undefined
     const end = await client.watch({
       path: withQuery(collection.path, {
         ...collection.query,
@@ -233,34 +248,34 @@ export class Reflector {
         timeoutSeconds: String(Math.round(timing.watchSeconds * (1 + random() / 10))), // so that they do not all end together
       }),
       silence: timing.silence,
-      signal: watching.signal,
+      signal: watchAbort.signal,
       opened: () => {
-        this.#opened = true
+        this.#hasWatchOpened = true
         onTrouble(undefined)
       },
       line: (text) => {
-        if (watching.signal.aborted) return
-        wrong = this.#take(text)
-        if (wrong !== undefined) watching.abort()
+        if (watchAbort.signal.aborted) return
+        eventFailure = this.#handleEvent(text)
+        if (eventFailure !== undefined) watchAbort.abort()
       },
     })
-    this.#watching = undefined
-    if (watching.signal.aborted && wrong === undefined) return undefined // stopped, or a new list is needed
-    const failure = wrong ?? (end.ok ? undefined : end)
+    this.#watchAbort = undefined
+    if (watchAbort.signal.aborted && eventFailure === undefined) return undefined // stopped, or a new list is needed
+    const failure = eventFailure ?? (end.ok ? undefined : end)
     if (failure === undefined) return undefined
-    if (failure.status === 410 || failure.reason === 'Timeout' || (wrong !== undefined && wrong.status !== 429)) {
+    if (failure.status === 410 || failure.reason === 'Timeout' || (eventFailure !== undefined && eventFailure.status !== 429)) {
       this.#version = undefined // changes in between are lost
       return failure
     }
-    this.#doubt = true
+    this.#mustCheckVersion = true
     // An open watch that ends is no failure yet: it is opened again at once, and that may fail.
-    const hasLasted = this.#opened && clock.now() - begun >= BRIEF
+    const hasLasted = this.#hasWatchOpened && clock.now() - startedAt >= MIN_HEALTHY_WATCH_MS
     const mayResume = failure.reason === 'Reconnected' || (hasLasted && failure.reason !== 'ServerSilent')
-    return mayResume ? failure : this.#failed(failure)
+    return mayResume ? failure : this.#reportFailure(failure)
   }
 
-  /** One line of a watch; returns the failure that ends the watch. */
-  #take(text: string): ApiFailure | undefined {
+  /** Applies one event of a watch. Returns a failure if the watch must end. */
+  #handleEvent(text: string): ApiFailure | undefined {
     const { sink } = this.#options
     let event: unknown
     try {
@@ -289,51 +304,52 @@ export class Reflector {
    * A server with an older history (etcd restored or new) accepts a watch from a future version, and is silent until it gets there. So
    * after a broken connection the client asks for the server's present version.
    */
-  async #check(): Promise<ApiFailure | undefined> {
+  async #checkServerVersion(): Promise<ApiFailure | undefined> {
     const { client, collection } = this.#options
     const answer = await client.request({
       method: 'GET',
       path: withQuery(collection.path, { ...collection.query, limit: '1' }),
     })
-    if (!answer.ok) return this.#failed(answer)
+    if (!answer.ok) return this.#reportFailure(answer)
     const version = textAt(answer.body, 'metadata', 'resourceVersion')
-    if (version === undefined) return this.#failed(noAnswer('NotAnswered', 'the answer is not a list'))
-    this.#doubt = false
+    if (version === undefined) return this.#reportFailure(noAnswer('NotAnswered', 'the answer is not a list'))
+    this.#mustCheckVersion = false
     if (this.#version !== undefined && isNewer(this.#version, version)) this.#version = undefined
     return undefined
   }
 
-  #failed(failure: ApiFailure): ApiFailure {
+  #reportFailure(failure: ApiFailure): ApiFailure {
     const { absent, mayBeForbidden = false } = this.#options
     if (failure.status === 404 || (failure.status === 403 && !this.#mayBeStarting())) this.#noteListed()
-    const keepsObjects = failure.status === 403 && this.#newest !== '0' && !this.#absent && this.#mayBeStarting()
+    // The 403 of a starting server must not wipe the cached objects of an optional kind.
+    const keepsObjects = failure.status === 403 && this.#newest !== '0' && !this.#isAbsent && this.#mayBeStarting()
     const isAbsent = failure.status === 404 || (failure.status === 403 && mayBeForbidden)
-    if (isAbsent && !keepsObjects && absent !== undefined) return this.#isAbsent(failure, absent)
+    if (isAbsent && !keepsObjects && absent !== undefined) return this.#handleAbsence(failure, absent)
     this.#options.onTrouble({ why: staleReasonOf(failure), message: failure.message })
     return failure
   }
 
-  /** Its objects are gone with it. The kind is requested again from time to time. */
-  #isAbsent(failure: ApiFailure, tell: (failure: ApiFailure) => void): ApiFailure {
+  /** Empties the sink because an optional kind is absent. Returns the failure, so that `run` backs off and tries again. */
+  #handleAbsence(failure: ApiFailure, onAbsent: (failure: ApiFailure) => void): ApiFailure {
     const { sink, onTrouble } = this.#options
     this.#version = undefined
-    if (!this.#absent) {
+    if (!this.#isAbsent) {
       sink.begin(true)
       sink.end('0')
-      tell(failure)
+      onAbsent(failure)
     }
-    this.#absent = true
+    this.#isAbsent = true
     onTrouble(undefined)
-    this.#read.resolve()
+    this.#firstList.resolve()
     return failure
   }
 }
 
-function fitPage(charactersEach: number): number {
+function pageSizeFor(charactersEach: number): number {
   return Math.max(PAGE_OBJECTS.least, Math.min(PAGE_OBJECTS.most, Math.floor(PAGE_CHARACTERS / charactersEach)))
 }
 
-/** It will not change by itself: no permission, no such kind. */
+/** Whether the failure lasts until somebody acts: a permission or a CRD is missing. */
 export function isLasting(failure: ApiFailure | undefined): boolean {
   return failure?.status === 404 || failure?.status === 403
 }

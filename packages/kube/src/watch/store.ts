@@ -1,17 +1,17 @@
 import { isDeepStrictEqual } from 'node:util'
 import { textAt } from '@clarion/kinds'
 
-/** The result for an object: a view, nothing of interest, or its faults. */
+/** The result of parsing an object: its view, `view: undefined` if it is of no interest, or why it is invalid. */
 export type Projection<V> = { readonly view: V | undefined } | { readonly invalid: string }
 
 export interface ObjectStoreOptions<V> {
   readonly kind: string
   readonly project: (object: unknown) => Projection<V>
-  /** A view is new, changed or gone; never called for an equal one. */
+  /** Called when a view is added, changed or removed, but not for an update that leaves it equal. */
   readonly changed: (key: string, view: V | undefined, before: V | undefined) => void
-  /** The faults of an object, or undefined when it is valid again or gone. */
+  /** Called with the error of an unparsable object, and with undefined when the object is valid or gone. */
   readonly fault: (where: string, message: string | undefined) => void
-  /** The list is empty and was not before, or there are objects again. */
+  /** Called when a list is empty although `lost` objects were cached, and with undefined when an object appears again. */
   readonly emptied: (lost: { readonly lost: number; readonly rewound: boolean } | undefined) => void
   /** Called before an object goes back to an older version, which only a restore of etcd causes. */
   readonly restored?: (() => void) | undefined
@@ -24,29 +24,34 @@ interface Item<V> {
   readonly view: V
 }
 
+/** Remembers a deleted object, so that a late event or response does not bring it back. */
 interface Tombstone {
   readonly key: string
-  /** Older ones of the object are ignored. An object that is only selected no more has this version itself, and exists. */
+  /**
+   * Older versions of the object are ignored. This version is accepted, because an object that has only left the selector still
+   * has it.
+   */
   readonly version: string
-  /** By the watch. If not, we deleted it ourselves, and older events may still come. */
+  /** True if the watch has reported the deletion. False if we deleted the object, and the watch may still send older events. */
   readonly isReported: boolean
 }
 
 /**
- * The views of one kind, by `namespace/name` or name. Versions come from lists, watches, look-ups and the answers to our own writes, in any
- * order: the newest stays. An unreadable object keeps its last valid view.
+ * The cache of one kind, by `namespace/name` or name. Objects arrive from lists, watches, GETs and the responses to our own
+ * writes, in any order, and the highest resourceVersion wins. An unparsable object keeps its last valid view.
  */
 export class ObjectStore<V> implements Sink {
   readonly #options: ObjectStoreOptions<V>
   readonly #items = new Map<string, Item<V>>()
-  /** Their last version is unreadable. */
+  /** The keys of the objects whose latest version cannot be parsed. */
   readonly #unreadable = new Set<string>()
-  /** Deleted ones by uid: older events of them may still come. */
+  /** The tombstones by uid. */
   readonly #tombstones = new Map<string, Tombstone>()
-  #seen: Set<string> | undefined
-  #rewound = false
-  #empty = false
-  #lookUps = 0
+  /** The keys that were put since `begin`. Undefined while no list is running. */
+  #listedKeys: Set<string> | undefined
+  #isRewound = false
+  #isEmptied = false
+  #runningLookUps = 0
 
   constructor(options: ObjectStoreOptions<V>) {
     this.#options = options
@@ -56,14 +61,14 @@ export class ObjectStore<V> implements Sink {
     return this.#items.has(key)
   }
 
-  /** The known version of an object. */
+  /** Returns the cached resourceVersion of an object. */
   version(key: string): string | undefined {
     return this.#items.get(key)?.version
   }
 
   begin(rewound: boolean): void {
-    this.#seen = new Set()
-    this.#rewound = rewound
+    this.#listedKeys = new Set()
+    this.#isRewound = rewound
     if (rewound) this.#tombstones.clear()
   }
 
@@ -75,14 +80,15 @@ export class ObjectStore<V> implements Sink {
       fault(kind, 'an object without a name')
       return
     }
-    this.#seen?.add(key)
+    this.#listedKeys?.add(key)
     const uid = textAt(object, 'metadata', 'uid')
     const tombstone = uid === undefined ? undefined : this.#tombstones.get(uid)
     if (tombstone !== undefined && isNewer(tombstone.version, version) && !isRestored(version, tombstone, listedAt)) return
-    const known = this.#items.get(key)
+    const cached = this.#items.get(key)
     // The same version is the same object: the watch repeats each of our own writes.
-    if (known !== undefined && !isNewer(version, known.version) && !this.#rewound && !isRestored(version, known, listedAt)) return
-    if (known !== undefined && isNewer(known.version, version)) this.#options.restored?.()
+    if (cached !== undefined && !isNewer(version, cached.version) && !this.#isRewound && !isRestored(version, cached, listedAt))
+      return
+    if (cached !== undefined && isNewer(cached.version, version)) this.#options.restored?.()
     const projection = project(object)
     fault(`${kind} ${key}`, 'invalid' in projection ? projection.invalid : undefined)
     if ('invalid' in projection) return void this.#unreadable.add(key)
@@ -92,47 +98,47 @@ export class ObjectStore<V> implements Sink {
   }
 
   end(version: string): void {
-    const seen = this.#seen ?? new Set()
-    const rewound = this.#rewound
-    this.#seen = undefined
-    this.#rewound = false
-    const before = this.#items.size
+    const listedKeys = this.#listedKeys ?? new Set()
+    const rewound = this.#isRewound
+    this.#listedKeys = undefined
+    this.#isRewound = false
+    const countBefore = this.#items.size
     for (const key of new Set([...this.#items.keys(), ...this.#unreadable])) {
-      if (seen.has(key)) continue
+      if (listedKeys.has(key)) continue
       if (!rewound && isNewer(this.version(key) ?? '0', version)) continue // our own write, newer than the list
       this.#delete(key)
     }
-    for (const [uid, { key }] of this.#tombstones) if (!seen.has(key)) this.#tombstones.delete(uid)
-    if (seen.size === 0 && before > 0) {
-      this.#empty = true
-      this.#options.emptied({ lost: before, rewound })
+    for (const [uid, { key }] of this.#tombstones) if (!listedKeys.has(key)) this.#tombstones.delete(uid)
+    if (listedKeys.size === 0 && countBefore > 0) {
+      this.#isEmptied = true
+      this.#options.emptied({ lost: countBefore, rewound })
     }
   }
 
-  /** The server reports that it is deleted, or no longer selected. */
+  /** Handles a DELETED event: the object is gone, or no longer matches the selector. */
   remove(object: unknown): void {
     const key = keyOf(object)
     if (key === undefined) return
     const uid = textAt(object, 'metadata', 'uid')
     const version = textAt(object, 'metadata', 'resourceVersion')
     if (uid !== undefined) {
-      if (this.#lookUps > 0 && version !== undefined) this.#tombstones.set(uid, { key, version, isReported: true })
+      if (this.#runningLookUps > 0 && version !== undefined) this.#tombstones.set(uid, { key, version, isReported: true })
       else this.#tombstones.delete(uid)
     }
-    const known = this.#items.get(key)
-    if (known !== undefined && version !== undefined && isNewer(known.version, version)) return // it was recreated
+    const cached = this.#items.get(key)
+    if (cached !== undefined && version !== undefined && isNewer(cached.version, version)) return // it was recreated
     this.#delete(key)
   }
 
-  /** We deleted this version ourselves: later events of watches about it are old. */
+  /** Removes an object that we have deleted at this version, and ignores the older events that the watch may still send. */
   addTombstone(key: string, uid: string, version: string): void {
-    const known = this.#items.get(key)
-    if (known === undefined || isNewer(known.version, version)) return // the watch was faster, and it may have been recreated
+    const cached = this.#items.get(key)
+    if (cached === undefined || isNewer(cached.version, version)) return // the watch was faster, and it may have been recreated
     this.#tombstones.set(uid, { key, version: nextAfter(version), isReported: false })
     this.drop(key)
   }
 
-  /** It is gone. */
+  /** Removes the object from the cache, without asking `mayGo`. */
   drop(key: string): void {
     const item = this.#items.get(key)
     this.#unreadable.delete(key)
@@ -142,17 +148,20 @@ export class ObjectStore<V> implements Sink {
     this.#options.changed(key, undefined, item.view)
   }
 
-  /** While `look` reads objects beside the watch and puts them, objects that the watch deletes stay deleted. */
-  async duringLookUp<T>(look: () => Promise<T>): Promise<T> {
-    this.#lookUps++
+  /**
+   * Runs a task that puts objects from its own requests. Deletions leave tombstones meanwhile, so that a late response cannot
+   * undo them.
+   */
+  async duringLookUp<T>(task: () => Promise<T>): Promise<T> {
+    this.#runningLookUps++
     try {
-      return await look()
+      return await task()
     } finally {
-      if (--this.#lookUps === 0) this.#forgetReported()
+      if (--this.#runningLookUps === 0) this.#dropReportedTombstones()
     }
   }
 
-  #forgetReported(): void {
+  #dropReportedTombstones(): void {
     for (const [uid, { isReported }] of this.#tombstones) if (isReported) this.#tombstones.delete(uid)
   }
 
@@ -163,22 +172,23 @@ export class ObjectStore<V> implements Sink {
 
   #set(key: string, item: Item<V>): void {
     const before = this.#items.get(key)?.view
-    const same = before !== undefined && isDeepStrictEqual(before, item.view)
-    this.#items.set(key, same ? { version: item.version, view: before } : item)
-    if (this.#empty) {
-      this.#empty = false
+    const isUnchanged = before !== undefined && isDeepStrictEqual(before, item.view)
+    this.#items.set(key, isUnchanged ? { version: item.version, view: before } : item)
+    if (this.#isEmptied) {
+      this.#isEmptied = false
       this.#options.emptied(undefined)
     }
-    if (!same) this.#options.changed(key, item.view, before)
+    if (!isUnchanged) this.#options.changed(key, item.view, before)
   }
 }
 
 /**
- * A list that is as new as the known object and has an older one comes from a restored etcd: its revision was raised, as etcd recommends, and
- * its objects kept their versions.
+ * Whether an older version of an object comes from a restored etcd, and must be accepted. Say the cache has version 90, and a
+ * list at 1000 shows version 70. That list is not merely late: the restore has raised etcd's revision, as etcd recommends, while
+ * the objects kept their old versions.
  */
-function isRestored(version: string, known: { readonly version: string }, listedAt: string | undefined): boolean {
-  return listedAt !== undefined && version !== known.version && !isNewer(known.version, listedAt)
+function isRestored(version: string, cached: { readonly version: string }, listedAt: string | undefined): boolean {
+  return listedAt !== undefined && version !== cached.version && !isNewer(cached.version, listedAt)
 }
 
 function keyOf(object: unknown): string | undefined {
@@ -199,11 +209,14 @@ function nextAfter(version: string): string {
   return /^\d+$/.test(version) ? String(BigInt(version) + 1n) : version
 }
 
-/** The receiver of a reflector: all of a list, then each change. Objects are unchanged. */
+/** Receives raw objects from a reflector: a list as `begin`, `put` and `end`, and then each watch event as `put` or `remove`. */
 export interface Sink {
-  /** `rewound`: the server's versions are older than earlier ones. */
+  /** Starts a list. `rewound` means that its resourceVersion is lower than one that the server sent earlier. */
   begin(rewound: boolean): void
-  /** `listedAt`: the version of the list that has it, or one that was known before it was read. */
+  /**
+   * Adds or updates an object. `listedAt` is the resourceVersion of its list, or for a GET a version that was known before the
+   * request.
+   */
   put(object: unknown, listedAt?: string): void
   /** Objects without a `put` since `begin` are gone. */
   end(version: string): void

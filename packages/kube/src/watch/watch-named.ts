@@ -3,7 +3,7 @@ import type { Clock } from '@clarion/program/clock'
 import type { ApiClient } from '../client/client.ts'
 import { Reflector, TIMING } from './reflector.ts'
 
-/** The client and clock for following and writing objects. */
+/** The dependencies of code that watches and writes objects. */
 export interface Follower {
   readonly client: Pick<ApiClient, 'request' | 'watch'>
   readonly clock: Clock
@@ -11,8 +11,8 @@ export interface Follower {
 }
 
 /**
- * Reports an object on every change; undefined: there is none. `trouble`: why it is not followed; undefined: it is followed again. Returns
- * a function that stops it.
+ * Starts the watch of one object, and returns a function that stops it. `onSeen` gets each version, or undefined if the object
+ * does not exist. `onTrouble` gets the reason when the watch fails, and undefined when it works.
  */
 export type WatchNamed<T> = (
   onSeen: (seen: T | undefined) => void,
@@ -20,39 +20,41 @@ export type WatchNamed<T> = (
 ) => () => void
 
 export interface NamedOptions<T> extends Follower {
-  /** The path of its collection. */
+  /** The API path of the object's collection. */
   readonly path: string
   readonly name: string
+  /** Converts the raw object for `onSeen`. */
   readonly view: (object: unknown) => T
 }
 
-/** Follows one object by its name: the right to list and watch that name is enough. */
-export function watchNamed<T>({ view, ...followed }: NamedOptions<T>): WatchNamed<T> {
-  return (onSeen, onTrouble) => follow(followed, (object) => onSeen(object === undefined ? undefined : view(object)), onTrouble)
+/** Watches one object with a field selector, so RBAC may restrict `list` and `watch` to its name. */
+export function watchNamed<T>({ view, ...options }: NamedOptions<T>): WatchNamed<T> {
+  return (onSeen, onTrouble) =>
+    startWatch(options, (object) => onSeen(object === undefined ? undefined : view(object)), onTrouble)
 }
 
-function follow(
+function startWatch(
   { client, path, name, clock, random }: Omit<NamedOptions<unknown>, 'view'>,
   onSeen: (object: unknown) => void,
   onTrouble: Parameters<WatchNamed<unknown>>[1],
 ): () => void {
-  let listing = true
-  let found: unknown
+  let isListing = true
+  let listedObject: unknown
   const reflector = new Reflector({
     client,
     collection: { path, query: { fieldSelector: `metadata.name=${name}` } },
     sink: {
       begin() {
-        listing = true
-        found = undefined
+        isListing = true
+        listedObject = undefined
       },
       put(object) {
-        if (listing) found = object
+        if (isListing) listedObject = object
         else onSeen(object)
       },
       end() {
-        listing = false
-        onSeen(found)
+        isListing = false
+        onSeen(listedObject)
       },
       remove: () => onSeen(undefined),
     },

@@ -1,4 +1,4 @@
-/** Effects on AddressClaims. The server's answer is known at once, before the watch reports it. */
+/** Performs the effects on AddressClaims. The result of each write goes into the cache at once, before the watch reports it. */
 
 import { DONE, refuse } from '@clarion/cluster'
 import {
@@ -37,129 +37,140 @@ import { outcomeOf } from '../client/failure.ts'
 import { readClaim as viewServedClaim } from '../facts/served-views.ts'
 import { known, type Performing, writeWithLease } from './performing.ts'
 
-export async function performClaim(effect: ClaimEffect, on: Performing): Promise<Outcome> {
+export async function performClaim(effect: ClaimEffect, deps: Performing): Promise<Outcome> {
   switch (effect.do) {
     case 'claim-address':
-      return on.claims.run(effect.address, () => claimAddress(effect, on))
+      return deps.claims.run(effect.address, () => claimAddress(effect, deps))
     case 'join-claim':
     case 'mark-leaving':
     case 'leave-claim':
     case 'complete-claim':
-      return on.claims.run(effect.address, () => changeHolders(effect, on))
+      return deps.claims.run(effect.address, () => changeHolders(effect, deps))
     case 'mark-releasing':
-      return markReleasing(effect, on)
+      return markReleasing(effect, deps)
     case 'delete-claim':
-      return deleteClaim(effect, on)
+      return deleteClaim(effect, deps)
     case 'rest-claim':
-      return startCooldown(effect, on)
+      return startCooldown(effect, deps)
     case 'end-rest':
-      return endCooldown(effect, on)
+      return endCooldown(effect, deps)
   }
 }
 
-/** The claim in the way is read at once: the watch may miss it, if its next list comes after the claim has gone. */
-async function claimAddress(effect: ClaimAddress, on: Performing): Promise<Outcome> {
-  // The name shows later that the claim was not restored. A proxy may replace the user agent, which is its default.
+/**
+ * Creates the claim. If one exists already, it is fetched into the cache: a broken watch would never show that claim if it is
+ * deleted before the next relist.
+ */
+async function claimAddress(effect: ClaimAddress, deps: Performing): Promise<Outcome> {
+  // The field manager later shows that the claim is not from a backup. Its default is the user agent, which a proxy may replace.
   const path = withQuery(pathOf('AddressClaim'), { fieldManager: CONTROLLER_MANAGER })
-  const answer = await writeWithLease({ method: 'POST', path, body: claimObject(effect, on.wallNow()) }, on)
-  const outcome = known(answer, 'AddressClaim', on)
+  const answer = await writeWithLease({ method: 'POST', path, body: claimObject(effect, deps.wallNow()) }, deps)
+  const outcome = known(answer, 'AddressClaim', deps)
   if (outcome.done || outcome.why !== 'AlreadyExists') return outcome
-  const store = on.facts.stores.AddressClaim
+  const store = deps.facts.stores.AddressClaim
   return store.duringLookUp(async () => {
-    const there = await on.client.request({ method: 'GET', path: claimPath(effect.address) })
-    if (!there.ok && there.status !== 404) return outcomeOf(there)
-    if (there.ok) store.put(there.body)
+    const existing = await deps.client.request({ method: 'GET', path: claimPath(effect.address) })
+    if (!existing.ok && existing.status !== 404) return outcomeOf(existing)
+    if (existing.ok) store.put(existing.body)
     // The watch may have reported its deletion before this answer came.
-    const isGone = !there.ok || !(on.facts.claims.has(effect.address) || 'invalid' in KINDS.AddressClaim.read(there.body))
+    const isGone = !existing.ok || !(deps.facts.claims.has(effect.address) || 'invalid' in KINDS.AddressClaim.read(existing.body))
     return isGone ? refuse('Conflict', `${effect.address} was claimed a moment ago`) : outcome
   })
 }
 
 /**
- * The rule applies to a claim that was read before all other look-ups here, and the server checks that version with the write. So a
- * refusal, or a change that is done already, follows from the present claim and not from older facts.
+ * Edits the holders of a claim. The cached claim is used only if the edit leads to a write, because the server then checks its
+ * resourceVersion. A refusal or a no-op has no such check, so it must be based on a fresh GET. The claim is read before the
+ * Service, so that any later change of the claim makes the write fail.
  */
-async function changeHolders(effect: ClaimEdit, on: Performing): Promise<Outcome> {
-  const old = on.facts.claims.get(effect.address)
-  const claim = old !== undefined && changes(old, effect) ? old : await readAgain(effect.address, on)
+async function changeHolders(effect: ClaimEdit, deps: Performing): Promise<Outcome> {
+  const cached = deps.facts.claims.get(effect.address)
+  const claim = cached !== undefined && wouldChange(cached, effect) ? cached : await refreshClaim(effect.address, deps)
   if ('done' in claim) return claim
-  const refusal = await lookFirst(effect, on)
+  const refusal = await checkServicePrecondition(effect, deps)
   if (refusal !== undefined) return refusal
   const edited = editClaim(claim, effect)
   if ('why' in edited) return refuse(edited.why, edited.message)
   if (edited === claim) return DONE
-  const outcome = await patch(effect.address, holdersPatch(claim, edited, on.wallNow()), on)
-  if (!outcome.done && outcome.why === 'Conflict') await readAgain(effect.address, on) // the claim in the way is known at once
+  const outcome = await patchClaim(effect.address, holdersPatch(claim, edited, deps.wallNow()), deps)
+  // Refresh the cache, so that the next attempt need not wait for the watch.
+  if (!outcome.done && outcome.why === 'Conflict') await refreshClaim(effect.address, deps)
   return outcome
 }
 
-async function lookFirst(effect: ClaimEdit, on: Performing): Promise<Outcome | undefined> {
-  if (effect.do === 'mark-leaving') return changedSince(effect.onlyIfAt, on)
-  return 'onlyIfGone' in effect ? stillHeld(effect.onlyIfGone, on) : undefined
+async function checkServicePrecondition(effect: ClaimEdit, deps: Performing): Promise<Outcome | undefined> {
+  if (effect.do === 'mark-leaving') return refuseIfServiceChanged(effect.onlyIfAt, deps)
+  return 'onlyIfGone' in effect ? refuseIfServiceExists(effect.onlyIfGone, deps) : undefined
 }
 
-function changes(claim: ClaimView, effect: ClaimEdit): boolean {
+function wouldChange(claim: ClaimView, effect: ClaimEdit): boolean {
   const edited = editClaim(claim, effect)
   return !('why' in edited) && edited !== claim
 }
 
-function readAgain(address: Ip, on: Performing) {
-  const store = on.facts.stores.AddressClaim
-  return store.duringLookUp(() => readClaim(address, on, (object) => store.put(object)))
+function refreshClaim(address: Ip, deps: Performing) {
+  const store = deps.facts.stores.AddressClaim
+  return store.duringLookUp(() => fetchClaim(address, deps, (object) => store.put(object)))
 }
 
-async function markReleasing(effect: MarkReleasing, on: Performing): Promise<Outcome> {
-  const refusal = (await stillHeld(effect.onlyIfGone, on)) ?? (await changedSince(effect.onlyIfAt, on))
+async function markReleasing(effect: MarkReleasing, deps: Performing): Promise<Outcome> {
+  const refusal = (await refuseIfServiceExists(effect.onlyIfGone, deps)) ?? (await refuseIfServiceChanged(effect.onlyIfAt, deps))
   if (refusal !== undefined) return refusal
-  const claim = await suited(effect, (there) => whyNotMarked(there, effect), on)
-  return 'done' in claim ? claim : patch(effect.address, releasingPatch(claim, effect, on.wallNow()), on)
+  const claim = await getCheckedClaim(effect, (current) => whyNotMarked(current, effect), deps)
+  return 'done' in claim ? claim : patchClaim(effect.address, releasingPatch(claim, effect, deps.wallNow()), deps)
 }
 
-async function deleteClaim(effect: DeleteClaim, on: Performing): Promise<Outcome> {
-  const claim = await freeable(effect, on)
-  return 'done' in claim ? claim : remove(claim, on)
+async function deleteClaim(effect: DeleteClaim, deps: Performing): Promise<Outcome> {
+  const claim = await getFreeableClaim(effect, deps)
+  return 'done' in claim ? claim : deleteExactVersion(claim, deps)
 }
 
-async function startCooldown(effect: StartCooldown, on: Performing): Promise<Outcome> {
-  const claim = await freeable(effect, on)
-  return 'done' in claim ? claim : patch(effect.address, cooldownPatch(claim, effect, on.wallNow()), on)
+async function startCooldown(effect: StartCooldown, deps: Performing): Promise<Outcome> {
+  const claim = await getFreeableClaim(effect, deps)
+  return 'done' in claim ? claim : patchClaim(effect.address, cooldownPatch(claim, effect, deps.wallNow()), deps)
 }
 
-async function endCooldown(effect: EndCooldown, on: Performing): Promise<Outcome> {
-  const claim = await suited(effect, (there) => whyNotEnded(there, effect), on)
-  return 'done' in claim ? claim : remove(claim, on)
+async function endCooldown(effect: EndCooldown, deps: Performing): Promise<Outcome> {
+  const claim = await getCheckedClaim(effect, (current) => whyNotEnded(current, effect), deps)
+  return 'done' in claim ? claim : deleteExactVersion(claim, deps)
 }
 
-async function freeable(effect: DeleteClaim | StartCooldown, on: Performing): Promise<ClaimView | Outcome> {
-  return (await stillHeld(effect.onlyIfGone, on)) ?? suited(effect, (there) => whyNotFreed(there, effect), on)
+async function getFreeableClaim(effect: DeleteClaim | StartCooldown, deps: Performing): Promise<ClaimView | Outcome> {
+  return (
+    (await refuseIfServiceExists(effect.onlyIfGone, deps)) ??
+    getCheckedClaim(effect, (current) => whyNotFreed(current, effect), deps)
+  )
 }
 
-/** The claim of an address, if nothing prevents the change. */
-async function suited(
+/** Returns the claim of an address, or a Conflict if `whyNot` gives a reason against the change. */
+async function getCheckedClaim(
   { address }: Pick<ClaimEffect, 'address'>,
-  why: (claim: ClaimView) => string | undefined,
-  on: Performing,
+  whyNot: (claim: ClaimView) => string | undefined,
+  deps: Performing,
 ): Promise<ClaimView | Outcome> {
-  const claim = on.facts.claims.get(address) ?? (await readClaim(address, on))
-  const refusal = 'done' in claim ? undefined : why(claim)
+  const claim = deps.facts.claims.get(address) ?? (await fetchClaim(address, deps))
+  const refusal = 'done' in claim ? undefined : whyNot(claim)
   return refusal === undefined ? claim : refuse('Conflict', refusal)
 }
 
-async function patch(address: Ip, body: PlainObject, on: Performing): Promise<Outcome> {
-  return known(await writeWithLease({ method: 'PATCH', path: claimPath(address), patch: 'merge', body }, on), 'AddressClaim', on)
+async function patchClaim(address: Ip, body: PlainObject, deps: Performing): Promise<Outcome> {
+  return known(
+    await writeWithLease({ method: 'PATCH', path: claimPath(address), patch: 'merge', body }, deps),
+    'AddressClaim',
+    deps,
+  )
 }
 
-/** Exactly the version that was read. */
-async function remove({ address, uid, resourceVersion }: ClaimView, on: Performing): Promise<Outcome> {
+async function deleteExactVersion({ address, uid, resourceVersion }: ClaimView, deps: Performing): Promise<Outcome> {
   const body = { apiVersion: 'v1', kind: 'DeleteOptions', preconditions: { uid, resourceVersion } }
-  const answer = await writeWithLease({ method: 'DELETE', path: claimPath(address), body }, on)
+  const answer = await writeWithLease({ method: 'DELETE', path: claimPath(address), body }, deps)
   if (!answer.ok) return outcomeOf(answer)
-  on.facts.stores.AddressClaim.addTombstone(claimName(address), uid, resourceVersion)
+  deps.facts.stores.AddressClaim.addTombstone(claimName(address), uid, resourceVersion)
   return DONE
 }
 
-/** Why the claim may not be freed: its holder exists after all, or cannot be read. */
-async function stillHeld(
+/** Confirms with a GET that a holder is deleted. Returns a failure if the Service still exists, or cannot be read. */
+async function refuseIfServiceExists(
   holder: Pick<Holder, 'service' | 'uid'> | undefined,
   { client, facts }: Performing,
 ): Promise<Outcome | undefined> {
@@ -171,31 +182,37 @@ async function stillHeld(
   return refuse('Conflict', `Service ${holder.service} is still there`)
 }
 
-/** Whether the claim of an address is Assigned to this Service; reads it from the server. */
-export async function holds(serviceUid: string, address: Ip, on: Performing): Promise<boolean | Outcome> {
-  const claim = await readClaim(address, on)
+/**
+ * Asks the API server whether the claim of an address is assigned to this Service. Returns an Outcome if the claim cannot be
+ * read.
+ */
+export async function holds(serviceUid: string, address: Ip, deps: Performing): Promise<boolean | Outcome> {
+  const claim = await fetchClaim(address, deps)
   if ('done' in claim) return !claim.done && claim.why === 'NotFound' ? false : claim
   return isHeldBy(claim, { uid: serviceUid })
 }
 
-/** Why the holder's claim may not be freed: the Service has changed, or cannot be read. */
-async function changedSince(then: MarkReleasing['onlyIfAt'], { client, facts }: Performing): Promise<Outcome | undefined> {
-  if (then === undefined) return undefined
-  const answer = await client.request({ method: 'GET', path: servicePath(then.key) })
-  if (!answer.ok && answer.status === 404) facts.outdated(then.key)
+/** Confirms with a GET that a Service still has the expected resourceVersion. Returns a failure if not, or if it cannot be read. */
+async function refuseIfServiceChanged(
+  expected: MarkReleasing['onlyIfAt'],
+  { client, facts }: Performing,
+): Promise<Outcome | undefined> {
+  if (expected === undefined) return undefined
+  const answer = await client.request({ method: 'GET', path: servicePath(expected.key) })
+  if (!answer.ok && answer.status === 404) facts.outdated(expected.key)
   if (!answer.ok) return outcomeOf(answer)
-  if (textAt(answer.body, 'metadata', 'resourceVersion') === then.resourceVersion) return undefined
+  if (textAt(answer.body, 'metadata', 'resourceVersion') === expected.resourceVersion) return undefined
   facts.stores.Service.put(answer.body)
-  return refuse('Conflict', `Service ${then.key} has changed`)
+  return refuse('Conflict', `Service ${expected.key} has changed`)
 }
 
-async function readClaim(address: Ip, { client }: Performing, found: (object: unknown) => void = () => {}) {
+async function fetchClaim(address: Ip, { client }: Performing, onObject: (object: unknown) => void = () => {}) {
   const answer = await client.request({ method: 'GET', path: claimPath(address) })
   if (!answer.ok) return outcomeOf(answer)
-  found(answer.body)
-  const read = viewServedClaim(answer.body)
-  if ('invalid' in read) return refuse('Conflict', `the claim of ${address} cannot be read: ${read.invalid}`)
-  return read.view
+  onObject(answer.body)
+  const parsed = viewServedClaim(answer.body)
+  if ('invalid' in parsed) return refuse('Conflict', `the claim of ${address} cannot be read: ${parsed.invalid}`)
+  return parsed.view
 }
 
 function claimPath(address: Ip): string {

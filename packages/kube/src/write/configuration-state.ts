@@ -1,7 +1,8 @@
 /**
- * The ConfigurationStates `controller` and `speaker-NODE` have a condition with MetalLB's type and field manager. Of the BGP objects
- * only a Community makes the controller `Invalid`. `errorSummary` has MetalLB's whole sentence for a missing profile, Secret or
- * community, an unusable Secret, and a peer that exists twice.
+ * Writes the ConfigurationStates `controller` and `speaker-NODE`, in which each program reports whether its configuration is
+ * valid. The condition's type and field manager are MetalLB's. Among the BGP objects, only a Community makes the controller
+ * `Invalid`. `errorSummary` has MetalLB's exact message for a missing profile, Secret or community, an unusable Secret, and a
+ * duplicate peer.
  */
 import { DONE } from '@clarion/cluster'
 import type { Outcome, WriteConfigurationState } from '@clarion/core'
@@ -33,8 +34,8 @@ export interface ConfigurationStatesOptions {
 }
 
 /**
- * Writes our conditions into a ConfigurationState and leaves those of other writers alone (server-side apply separates them); the result
- * combines all of them, as MetalLB makes it (metallb-compatibility.md#status-objects).
+ * Creates the ConfigurationState if needed, and writes our conditions by server-side apply, which keeps those of other writers.
+ * Then it derives `status.result` from all conditions, as MetalLB does (metallb-compatibility.md#status-objects).
  */
 export async function writeConfigurationState(
   effect: WriteConfigurationState,
@@ -42,23 +43,23 @@ export async function writeConfigurationState(
   writeAgain: () => void,
 ): Promise<Outcome> {
   const { client, namespace, owner, restorer, hash, wallNow } = options
-  const objects = pathOf('ConfigurationState', namespace)
-  const path = `${objects}/${effect.name}`
-  let there = await client.request({ method: 'GET', path })
+  const collectionPath = pathOf('ConfigurationState', namespace)
+  const path = `${collectionPath}/${effect.name}`
+  let existing = await client.request({ method: 'GET', path })
   const wanted = configurationStateObject(effect, {
     namespace,
     since: wallNow(),
     hash,
-    before: there.ok ? there.body : undefined,
+    before: existing.ok ? existing.body : undefined,
   })
-  if (!there.ok && there.status === 404) {
+  if (!existing.ok && existing.status === 404) {
     const { status: _, metadata, ...object } = wanted
     const ownerReferences = await owner.references()
     const body = { ...object, metadata: { ...(isPlainObject(metadata) ? metadata : {}), ownerReferences } }
-    there = await client.request({ method: 'POST', path: objects, body })
+    existing = await client.request({ method: 'POST', path: collectionPath, body })
   }
-  if (!there.ok) return outcomeOf(there)
-  await adoptObject(path, there.body, options)
+  if (!existing.ok) return outcomeOf(existing)
+  await adoptObject(path, existing.body, options)
   const { apiVersion, kind } = { apiVersion: 'metallb.io/v1beta1', kind: 'ConfigurationState' }
   const applied = await client.request({
     method: 'PATCH',
@@ -68,34 +69,40 @@ export async function writeConfigurationState(
     body: { apiVersion, kind, metadata: { name: effect.name, namespace }, status: { conditions: conditionsOf(wanted) } },
   })
   if (!applied.ok) return outcomeOf(applied)
-  restorer.keep(effect.name, applied.body, writeAgain, (object) => hasVerdict(object, effect.name))
-  if (showsSum(applied.body)) return DONE
-  const sum = sumOf(conditionsOf(applied.body))
-  const written = await client.request({ method: 'PATCH', path: `${path}/status`, patch: 'merge', body: { status: sum } })
-  return written.ok ? DONE : outcomeOf(written)
+  restorer.keep(effect.name, applied.body, writeAgain, (object) => isIntact(object, effect.name))
+  if (isSummaryCurrent(applied.body)) return DONE
+  const summary = sumOf(conditionsOf(applied.body))
+  const patched = await client.request({ method: 'PATCH', path: `${path}/status`, patch: 'merge', body: { status: summary } })
+  return patched.ok ? DONE : outcomeOf(patched)
 }
 
-/** Two programs may share the object, such as an old and a new pod. So any verdict of that name will do, if the result follows from it. */
-function hasVerdict(object: unknown, name: string): boolean {
+/**
+ * Whether the object needs no repair: it has a condition of our type, and a summary that fits. The condition's content does not
+ * matter, because an old and a new pod may share the object, and would otherwise overwrite each other.
+ */
+function isIntact(object: unknown, name: string): boolean {
   const conditions = conditionsOf(object)
-  return conditions.some(({ type }) => type === conditionOf(name)) && showsSum(object)
+  return conditions.some(({ type }) => type === conditionOf(name)) && isSummaryCurrent(object)
 }
 
-function showsSum(object: unknown): boolean {
+function isSummaryCurrent(object: unknown): boolean {
   const { result, errorSummary } = sumOf(conditionsOf(object))
   return textAt(object, 'status', 'result') === result && (textAt(object, 'status', 'errorSummary') ?? '') === errorSummary
 }
 
-/** Makes our pod the owner of a former pod's object. If that fails, the garbage collector deletes the object, and it is restored. */
+/**
+ * Makes our pod the object's owner. A failure is ignored: if the object is garbage-collected with the old pod, the restorer
+ * recreates it.
+ */
 async function adoptObject(path: string, object: unknown, { client, owner }: ConfigurationStatesOptions): Promise<void> {
   const ownerReferences = await owner.references()
-  const [ours] = ownerReferences
+  const [ourPod] = ownerReferences
   const owners = at(object, 'metadata', 'ownerReferences')
-  if (ours === undefined || (Array.isArray(owners) && owners.some((owner) => textAt(owner, 'uid') === ours.uid))) return
+  if (ourPod === undefined || (Array.isArray(owners) && owners.some((owner) => textAt(owner, 'uid') === ourPod.uid))) return
   await client.request({ method: 'PATCH', path, patch: 'merge', body: { metadata: { ownerReferences } } })
 }
 
-/** Invalid if any condition has a configuration error. A BGP session that is down is no error of the configuration. */
+/** Derives `result` and `errorSummary` from the conditions. A BGP session that is down is no error of the configuration. */
 export function sumOf(conditions: readonly PlainObject[]): { readonly result: string; readonly errorSummary: string } {
   const failing = conditions.filter(({ type, status }) => status === 'False' && !String(type).startsWith(SESSION_PREFIX))
   const invalid = failing.some(({ reason }) => reason === 'ConfigurationError')

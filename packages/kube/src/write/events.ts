@@ -5,19 +5,20 @@ import type { Clock } from '@clarion/program/clock'
 import type { ApiClient } from '../client/client.ts'
 import type { ApiFailure } from '../client/failure.ts'
 
-const REMEMBERED = 4_000 // subjects
-const SWEEP_EVERY = 128 // new subjects
-const WAITING = 10_000 // events not yet written
-const AT_ONCE = 4
-const BURST = 500
-const PER_SECOND = 100
-const AGAIN_AFTER = 10_000 // ms: a more frequent event is counted, and written then
+const MAX_ENTRIES = 4_000
+const SWEEP_EVERY_ENTRIES = 128
+const MAX_QUEUED = 10_000
+const MAX_CONCURRENT_WRITES = 4
+const BURST_TOKENS = 500
+const TOKENS_PER_SECOND = 100
+/** Repetitions of an event within this time are counted, and written together at its end. */
+const MIN_UPDATE_INTERVAL_MS = 10_000
 
 export interface EventRecorderOptions {
   readonly client: Pick<ApiClient, 'request'>
   readonly clock: Clock
   readonly wallNow: () => number
-  /** Our namespace: it has the events about no single Service. */
+  /** The namespace in which Clarion is installed. It gets the events that are about no namespaced object. */
   readonly namespace: string
   readonly source: EventSource
   readonly instance: string
@@ -28,86 +29,89 @@ export interface EventRecorderOptions {
 }
 
 interface EventEntry {
-  /** Counts the entries of this process: an event that was forgotten and occurs again has another object. */
+  /** A serial number that goes into the Event's name, so that an event that was forgotten and recurs gets a new object. */
   readonly number: number
   readonly event: AnyEvent
-  /** The number of occurrences, and the number in the object; 0: there is no object yet. */
+  /** How often the event has occurred. */
   count: number
+  /** The count that the Event object has. It is 0 while there is no object. */
   written: number
-  /** On the clock. */
+  /** When the last write began, in monotonic milliseconds. */
   lastWrite: number
+  /** A write is queued, or waits for its timer. */
   waiting: boolean
 }
 
 /**
- * Events as `kubectl describe` shows them (core/v1, as MetalLB writes them). A repeated event is counted in its object. They are written
- * when few other writes wait, so many a second: no decision waits for an event.
+ * Writes core/v1 Events, as MetalLB does. A repeated event raises the count of its object. The writes are queued, limited by a
+ * token bucket and sent at low priority, so that no decision waits for an event.
  */
 export class EventRecorder {
   readonly #options: EventRecorderOptions
-  readonly #entry = new Map<string, EventEntry>() // the longest silence first
+  /** The recent events by `eventSubject`, with the least recently recorded first. */
+  readonly #entries = new Map<string, EventEntry>()
   readonly #queue: EventEntry[] = []
-  #made = 0
+  #entriesCreated = 0
   #running = 0
-  #tokens = BURST
-  #filled: number
+  #tokens = BURST_TOKENS
+  #refilledAt: number
   #awaitsToken = false
-  #cancel = new Set<() => void>()
-  #closed = false
+  #cancelTimers = new Set<() => void>()
+  #isClosed = false
   /** Separates the events of this process from those of a former one. */
-  readonly #life: string
+  readonly #processId: string
 
   constructor(options: EventRecorderOptions) {
     this.#options = options
-    this.#filled = options.clock.now()
-    this.#life = `${options.wallNow()} ${options.instance}`
+    this.#refilledAt = options.clock.now()
+    this.#processId = `${options.wallNow()} ${options.instance}`
   }
 
-  /** Resolves when it is queued. */
+  /** Queues the event, and returns without waiting for its write. */
   record(event: AnyEvent): Outcome {
     const subject = eventSubject(event)
-    const entry = this.#entry.get(subject) ?? this.#first(event)
+    const entry = this.#entries.get(subject) ?? this.#createEntry(event)
     if (entry === undefined) return refuse('Unavailable', 'too many events wait to be written')
     entry.count++
-    this.#entry.delete(subject)
-    this.#entry.set(subject, entry)
-    for (const oldest of this.#entry.keys()) {
-      if (this.#entry.size <= REMEMBERED) break
-      this.#entry.delete(oldest)
+    this.#entries.delete(subject)
+    this.#entries.set(subject, entry)
+    for (const oldest of this.#entries.keys()) {
+      if (this.#entries.size <= MAX_ENTRIES) break
+      this.#entries.delete(oldest)
     }
     this.#enqueue(entry)
     return DONE
   }
 
   close(): void {
-    this.#closed = true
-    for (const cancel of this.#cancel) cancel()
+    this.#isClosed = true
+    for (const cancel of this.#cancelTimers) cancel()
     this.#queue.length = 0
   }
 
-  #first(event: AnyEvent): EventEntry | undefined {
-    if (this.#queue.length >= WAITING) return undefined
-    if (this.#made % SWEEP_EVERY === 0) this.#forgetPast()
-    return { number: ++this.#made, event, count: 0, written: 0, lastWrite: Number.NEGATIVE_INFINITY, waiting: false }
+  #createEntry(event: AnyEvent): EventEntry | undefined {
+    if (this.#queue.length >= MAX_QUEUED) return undefined
+    if (this.#entriesCreated % SWEEP_EVERY_ENTRIES === 0) this.#forgetPast()
+    return { number: ++this.#entriesCreated, event, count: 0, written: 0, lastWrite: Number.NEGATIVE_INFINITY, waiting: false }
   }
 
-  /** An event that waits is still written. */
+  /** Forgets the events of deleted objects. Those that are already queued are still written. */
   #forgetPast(): void {
-    for (const [subject, { event }] of this.#entry) if (this.#options.isPast?.(event)) this.#entry.delete(subject)
+    for (const [subject, { event }] of this.#entries) if (this.#options.isPast?.(event)) this.#entries.delete(subject)
   }
 
   #enqueue(entry: EventEntry): void {
-    if (entry.waiting || this.#closed) return
+    if (entry.waiting || this.#isClosed) return
     entry.waiting = true
-    const wait = entry.lastWrite + AGAIN_AFTER - this.#options.clock.now()
+    const wait = entry.lastWrite + MIN_UPDATE_INTERVAL_MS - this.#options.clock.now()
     if (wait <= 0) this.#queue.push(entry)
-    else this.#after(wait, () => this.#queue.push(entry))
+    else this.#runAndDrainAfter(wait, () => this.#queue.push(entry))
     this.#drain()
   }
 
   #drain(): void {
-    while (!this.#closed && this.#running < AT_ONCE && this.#queue.length > 0) {
-      if (!this.#take()) {
+    while (!this.#isClosed && this.#running < MAX_CONCURRENT_WRITES && this.#queue.length > 0) {
+      if (!this.#takeToken()) {
         this.#awaitToken()
         return
       }
@@ -121,20 +125,20 @@ export class EventRecorder {
     }
   }
 
-  /** One timer for all waiting events: one each would fire all the time. */
+  /** Drains again when the next token is due. All queued events share this timer, because one each would fire all the time. */
   #awaitToken(): void {
     if (this.#awaitsToken) return
     this.#awaitsToken = true
-    this.#after(1_000 / PER_SECOND, () => {
+    this.#runAndDrainAfter(1_000 / TOKENS_PER_SECOND, () => {
       this.#awaitsToken = false
     })
   }
 
-  /** Takes one token, if there is one. */
-  #take(): boolean {
+  /** Refills the token bucket, and takes a token if there is one. */
+  #takeToken(): boolean {
     const now = this.#options.clock.now()
-    this.#tokens = Math.min(BURST, this.#tokens + ((now - this.#filled) * PER_SECOND) / 1_000)
-    this.#filled = now
+    this.#tokens = Math.min(BURST_TOKENS, this.#tokens + ((now - this.#refilledAt) * TOKENS_PER_SECOND) / 1_000)
+    this.#refilledAt = now
     if (this.#tokens < 1) return false
     this.#tokens--
     return true
@@ -146,7 +150,7 @@ export class EventRecorder {
     entry.lastWrite = clock.now()
     const { number, event, count, written } = entry
     const about = eventAbout(event, namespace)
-    const name = `${about.name}.${hash(`${eventSubject(event)} ${this.#life} ${number}`).slice(0, 16)}`
+    const name = `${about.name}.${hash(`${eventSubject(event)} ${this.#processId} ${number}`).slice(0, 16)}`
     const path = `/api/v1/namespaces/${about.namespace}/events`
     const answer =
       written === 0
@@ -163,13 +167,13 @@ export class EventRecorder {
             body: eventAgain(count - 1, wallNow()),
             priority: 'low',
           })
-    // 409: an earlier request had no answer, and made the object
+    // A 409 means that an earlier POST has created the object, although its response was lost.
     if (answer.ok || (written === 0 && answer.status === 409)) entry.written = count
     else if (written > 0 && answer.status === 404) this.#restartCount(entry)
     else failed(answer)
   }
 
-  /** The server deletes events after an hour: a later occurrence is a first one again. */
+  /** Starts a new Event object after the server has deleted the old one, which it does after an hour. */
   #restartCount(entry: EventEntry): void {
     entry.count -= entry.written
     entry.written = 0
@@ -177,12 +181,12 @@ export class EventRecorder {
     this.#enqueue(entry)
   }
 
-  #after(ms: number, run: () => void): void {
+  #runAndDrainAfter(ms: number, run: () => void): void {
     const cancel = this.#options.clock.after(ms, () => {
-      this.#cancel.delete(cancel)
+      this.#cancelTimers.delete(cancel)
       run()
       this.#drain()
     })
-    this.#cancel.add(cancel)
+    this.#cancelTimers.add(cancel)
   }
 }

@@ -7,24 +7,27 @@ export interface LeaseOptions extends LeasePlace {
   readonly client: Pick<ApiClient, 'request'>
   /** Milliseconds since the epoch, for the times that people and other tools read. */
   readonly wallNow: () => number
-  /** Why it cannot be reached; undefined: it can again. */
+  /** Called with the error after several requests in a row have failed, and with undefined when one works again. */
   readonly onTrouble: (trouble: string | undefined) => void
-  /** Why it cannot be written. Reads may work meanwhile, for example when etcd is full. */
+  /** Like `onTrouble`, but counts only writes. Reads may work while writes fail, for example when etcd is full. */
   readonly onWriteTrouble?: (trouble: string | undefined) => void
 }
 
-const UNLUCKY = 3 // lost requests in a row: fewer are not reported
+const REPORT_AFTER_FAILURES = 3
 
-/** One Lease at the API server. Each request is answered within `within` milliseconds, unless the server's clock stands still. */
+/** Reads or writes the Lease of the leader election. `within` is the request's timeout in milliseconds. */
 export type LeasePort = (request: LeaseRequest, within: number) => Promise<LeaseAnswer>
 
-/** Returns a function that takes the trouble of each request, and reports the start and the end of a series. */
+/**
+ * Returns a function that takes each request's error, or undefined for a success. It reports when a series of failures begins and
+ * ends.
+ */
 function reportSeries(report: LeaseOptions['onTrouble']): LeaseOptions['onTrouble'] {
-  let lost = 0
+  let failuresInRow = 0
   return (trouble) => {
-    if (trouble === undefined && lost >= UNLUCKY) report(undefined)
-    lost = trouble === undefined ? 0 : lost + 1
-    if (lost === UNLUCKY) report(trouble)
+    if (trouble === undefined && failuresInRow >= REPORT_AFTER_FAILURES) report(undefined)
+    failuresInRow = trouble === undefined ? 0 : failuresInRow + 1
+    if (failuresInRow === REPORT_AFTER_FAILURES) report(trouble)
   }
 }
 
@@ -32,15 +35,15 @@ export function leasePort({ client, namespace, name, wallNow, onTrouble, onWrite
   const leases = `/apis/coordination.k8s.io/v1/namespaces/${namespace}/leases`
   const [noteRequest, noteWrite] = [reportSeries(onTrouble), reportSeries(onWriteTrouble)]
   return async (request, within) => {
-    const answer = await client.request({ ...httpOf(request), within: () => within })
-    const read = readAnswer(request, answer)
-    const trouble = 'trouble' in read ? read.trouble : undefined
+    const answer = await client.request({ ...toApiRequest(request), within: () => within })
+    const result = readAnswer(request, answer)
+    const trouble = 'trouble' in result ? result.trouble : undefined
     noteRequest(trouble)
     if (request.do !== 'read') noteWrite(trouble)
-    return 'trouble' in read ? { failure: 'lost' } : read
+    return 'trouble' in result ? { failure: 'lost' } : result
   }
 
-  function httpOf(request: LeaseRequest): ApiRequest {
+  function toApiRequest(request: LeaseRequest): ApiRequest {
     if (request.do === 'read') return { method: 'GET', path: `${leases}/${name}` }
     const body = leaseObject(request, { namespace, name }, wallNow())
     return request.do === 'create'

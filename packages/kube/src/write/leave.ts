@@ -1,3 +1,4 @@
+/** Removes Clarion's traces from a cluster that stops using it. The Services keep their IPs. */
 import type { ClusterFacts } from '@clarion/cluster'
 import { DONE } from '@clarion/cluster'
 import type { Outcome } from '@clarion/core'
@@ -8,26 +9,29 @@ import { noAnswer, outcomeOf } from '../client/failure.ts'
 import { readObjects } from '../facts/read-objects.ts'
 import { keptConfigIn } from './kept-configuration.ts'
 
-/** Clarion's changes to a cluster, except for the addresses, which stay. */
+/** The objects that must be cleaned up. */
 export interface LeftBehind {
-  /** They may have our conditions or our mark. */
+  /** The Services of our load balancer class, which may have our conditions and annotations. */
   readonly services: readonly ServiceView[]
   readonly claims: readonly ClaimView[]
 }
 
-/** A claim of a Service of another class may be another installation's: it stays. */
+/**
+ * Finds the objects to clean up. A claim of a Service of another class is left out, because it may belong to another
+ * installation.
+ */
 export function leftBehind(
   { services, claims }: Pick<ClusterFacts, 'services' | 'claims'>,
   lbClass: string | undefined,
 ): LeftBehind {
-  const isOthers = (claim: ClaimView) =>
+  const isOfOtherClass = (claim: ClaimView) =>
     claim.holders.some(({ service }) => {
-      const view = services.get(service)
-      return view?.isLoadBalancer === true && !isOurs(view, lbClass)
+      const holder = services.get(service)
+      return holder?.isLoadBalancer === true && !isOurs(holder, lbClass)
     })
   return {
-    services: [...services.values()].filter((view) => isOurs(view, lbClass)),
-    claims: [...claims.values()].filter((claim) => !isOthers(claim)),
+    services: [...services.values()].filter((service) => isOurs(service, lbClass)),
+    claims: [...claims.values()].filter((claim) => !isOfOtherClass(claim)),
   }
 }
 
@@ -39,7 +43,7 @@ export async function cleanService(client: Pick<ApiClient, 'request'>, { key, ui
   return answer.ok || answer.status === 404 ? DONE : outcomeOf(answer)
 }
 
-/** Deletes a claim in any phase: only after every controller has stopped. */
+/** Deletes a claim, whatever its phase. Call this only after every controller has stopped. */
 export async function dropClaim(client: Pick<ApiClient, 'request'>, { address, uid }: ClaimView): Promise<Outcome> {
   const body = { apiVersion: 'v1', kind: 'DeleteOptions', preconditions: { uid } }
   const answer = await client.request({ method: 'DELETE', path: `${pathOf('AddressClaim')}/${claimName(address)}`, body })
@@ -52,7 +56,10 @@ export async function dropKeptConfig(client: Pick<ApiClient, 'request'>, namespa
   return answer.ok || answer.status === 404 ? DONE : outcomeOf(answer)
 }
 
-/** Deletes the ServiceBGPStatus objects that killed speakers have left. Without the right to list them, they go with their pods. */
+/**
+ * Deletes the ServiceBGPStatus objects that killed speakers have left. If RBAC forbids the list, they are garbage-collected with
+ * their pods.
+ */
 export async function dropBgpStatuses(client: Pick<ApiClient, 'request'>, namespace: string): Promise<Outcome> {
   const path = pathOf('ServiceBGPStatus', namespace)
   const list = await readObjects(client, path)

@@ -1,4 +1,4 @@
-/** Puts together the writers of one program: of its events, of its status objects, and of what only a leader may write. */
+/** Creates everything that a program needs to write to the API server: its event recorder, status writers and retry queues. */
 import { createHash } from 'node:crypto'
 import { Refusals, Serial } from '@clarion/cluster'
 import { type Kind, pathOf } from '@clarion/kinds'
@@ -14,23 +14,29 @@ import { overwrittenEvent } from './repairs.ts'
 import { Restorer } from './restorer.ts'
 import { BGP_STATUS, L2_STATUS, ServiceStatuses, selectNode } from './service-statuses.ts'
 
-/** All speakers together repeat at most 50 refused writes a second. */
+/**
+ * A speaker's pause between retries grows with the cluster, so that all speakers together retry at most 50 refused writes a
+ * second.
+ */
 const REFUSAL_GAP_PER_NODE_MS = 20
 
 export interface WriterOptions {
-  /** Shared with other users of the server; it outlives the cluster. */
+  /** The caller owns the client: closing the cluster does not close it. */
   readonly client: ApiClient
-  /** The writer: `controller` or `speaker-<node>`. */
+  /** The name of this program: `controller` or `speaker-<node>`. */
   readonly writer: string
-  /** The namespace whose config objects, speaker pods and gossip secret count. */
+  /** The namespace of the configuration objects, the speakers' pods and the gossip Secret. */
   readonly namespace: string
-  /** False: the annotation for backups is neither read from Services nor written to them. */
+  /** If false, the backup annotation of Services is neither read nor written. */
   readonly backsUpServices?: boolean | undefined
-  /** Our pod: the owner of objects about this program. */
+  /** The name of our pod, for the ownerReferences of this program's status objects. */
   readonly podName?: string | undefined
-  /** Called last before a write of the leader is sent. If it returns a sentence, the effect is Unavailable. */
+  /**
+   * Called just before a write that needs the Lease. If it returns a message, the write is not sent, and the effect is
+   * Unavailable.
+   */
   readonly mayWrite?: (() => string | undefined) | undefined
-  /** Milliseconds that such a write may take: then it is given up, and the server is asked to give it up too. */
+  /** Returns the timeout of a write that needs the Lease, in milliseconds. The API server is told this timeout too. */
   readonly writeWithin?: (() => number) | undefined
 }
 
@@ -55,7 +61,7 @@ interface Writes {
   readonly performing: Performing
   readonly refusals: Refusals
   readonly isOwnPodDeleted: () => Promise<boolean>
-  /** Looks for the statuses that a former speaker of this node has left. */
+  /** Starts to delete the ServiceL2Status objects that an earlier speaker of this node has left. */
   begin(): void
   close(): void
 }
@@ -65,7 +71,7 @@ export function openWrites(options: WriterOptions, { facts, clock, random, wallN
   const owner = new Owner(client, namespace, podName)
   const hash = (text: string) => createHash('sha256').update(text).digest('hex')
   const instance = podName ?? writer
-  let eventTrouble: string | undefined
+  let lastEventFailure: string | undefined
   const events = new EventRecorder({
     client,
     clock,
@@ -76,8 +82,8 @@ export function openWrites(options: WriterOptions, { facts, clock, random, wallN
     hash,
     isPast: (event) => event.do === 'record-event' && facts.services.get(event.service)?.uid !== event.uid,
     failed: ({ reason, message }) => {
-      if (reason !== eventTrouble) log({ level: 'warn', msg: 'events not written', reason, error: message })
-      eventTrouble = reason
+      if (reason !== lastEventFailure) log({ level: 'warn', msg: 'events not written', reason, error: message })
+      lastEventFailure = reason
     },
   })
   const node = writer.startsWith('speaker-') ? writer.slice('speaker-'.length) : undefined
@@ -89,7 +95,7 @@ export function openWrites(options: WriterOptions, { facts, clock, random, wallN
     new Restorer(
       follower,
       { path: pathOf(kind, namespace), query },
-      (other) => events.record(overwrittenEvent(`the status of ${kind} objects by ${writer}`, other)),
+      (otherWriter) => events.record(overwrittenEvent(`the status of ${kind} objects by ${writer}`, otherWriter)),
       () => mayWrite() === undefined,
     )
   const restorers = {
@@ -100,11 +106,11 @@ export function openWrites(options: WriterOptions, { facts, clock, random, wallN
     bgp: openRestorer('ServiceBGPStatus', selectNode(node ?? '', hash)),
     l2: openRestorer('ServiceL2Status', selectNode(node ?? '', hash)),
   }
-  const ofSpeaker = node === undefined ? undefined : { client, namespace, node, instance, owner, hash, latest }
-  const l2Statuses = ofSpeaker && new ServiceStatuses(L2_STATUS, { ...ofSpeaker, restorer: restorers.l2 })
-  const bgpStatuses = ofSpeaker && new ServiceStatuses(BGP_STATUS, { ...ofSpeaker, restorer: restorers.bgp })
-  const leading = { request: (request: ApiRequest) => writeWithLease(request, { client, mayWrite, writeWithin }) }
-  const states = { client: leading, namespace, owner, hash, wallNow, restorer: restorers.state }
+  const statusOptions = node === undefined ? undefined : { client, namespace, node, instance, owner, hash, latest }
+  const l2Statuses = statusOptions && new ServiceStatuses(L2_STATUS, { ...statusOptions, restorer: restorers.l2 })
+  const bgpStatuses = statusOptions && new ServiceStatuses(BGP_STATUS, { ...statusOptions, restorer: restorers.bgp })
+  const leaderClient = { request: (request: ApiRequest) => writeWithLease(request, { client, mayWrite, writeWithin }) }
+  const states = { client: leaderClient, namespace, owner, hash, wallNow, restorer: restorers.state }
   const performing = {
     client,
     facts,

@@ -21,38 +21,46 @@ import { outcomeOf } from '../client/failure.ts'
 import { type Performing, writeWithLease } from './performing.ts'
 
 /**
- * The status of an AddressReservation or AddressQuota. It is read first: for the dates of its conditions, and so that chosen addresses
- * stay, whatever the facts were.
+ * Writes the status of an AddressReservation or AddressQuota. It fetches the object first, to keep the transition times of its
+ * conditions, and so that a stale cache cannot replace the IPs that a reservation has already chosen.
  */
-export async function writeOperatorStatus(effect: WriteOperatorStatus, on: Performing, writeAgain: () => void): Promise<Outcome> {
+export async function writeOperatorStatus(
+  effect: WriteOperatorStatus,
+  deps: Performing,
+  writeAgain: () => void,
+): Promise<Outcome> {
   const kind = KIND_OF_STATUS[effect.do]
   const path = `${pathOf(kind)}/${effect.name}`
-  const restorer = on.operatorRestorers[kind]
+  const restorer = deps.operatorRestorers[kind]
   restorer.forget(effect.name)
-  const there = await on.client.request({ method: 'GET', path })
-  if (!there.ok) return outcomeOf(there)
-  const before = isPlainObject(there.body) ? there.body : undefined
-  on.facts.stores[kind].put(there.body)
+  const current = await deps.client.request({ method: 'GET', path })
+  if (!current.ok) return outcomeOf(current)
+  const before = isPlainObject(current.body) ? current.body : undefined
+  deps.facts.stores[kind].put(current.body)
   if (textAt(before, 'metadata', 'uid') !== effect.uid) return refuse('Conflict', `${kind} ${effect.name} is another one now`)
   if (choseOthers(effect, before)) return refuse('Conflict', `${kind} ${effect.name} has chosen its addresses`)
-  const body = operatorStatusObject(effect, before, on.wallNow())
+  const body = operatorStatusObject(effect, before, deps.wallNow())
   const resourceVersion = textAt(before, 'metadata', 'resourceVersion') ?? ''
-  const answer = await on.client.request({
+  const answer = await deps.client.request({
     method: 'PATCH',
     path: withQuery(`${path}/status`, { fieldManager: CONTROLLER_MANAGER, force: 'true' }),
     patch: 'apply',
     body: { ...body, metadata: { name: effect.name, uid: effect.uid, resourceVersion } },
-    lastLook: on.mayWrite,
-    within: on.writeWithin,
+    lastLook: deps.mayWrite,
+    within: deps.writeWithin,
   })
-  // An edit since our read may change no fact, so nothing but a repetition would write the status.
+  // A 409 is returned as Unavailable, which is retried. The conflicting edit may change no view, and then triggers no new
+  // reconcile.
   if (!answer.ok) return answer.status === 409 ? refuse('Unavailable', answer.message) : outcomeOf(answer)
-  on.facts.stores[kind].put(answer.body)
+  deps.facts.stores[kind].put(answer.body)
   restorer.keep(effect.name, answer.body, writeAgain, createIntactCheck(answer.body, effect))
-  return effect.do === 'write-reservation-status' ? backUpChoice(answer.body, on) : DONE
+  return effect.do === 'write-reservation-status' ? backUpChoice(answer.body, deps) : DONE
 }
 
-/** These objects belong to no namespace, so the controller of another class writes them too. Repairing its writes would never end. */
+/**
+ * Returns the restorer's check of whether our status is still in place. A later write by a Clarion controller passes too: these
+ * objects are cluster-scoped, so the controller of another class writes them, and the two would repair each other for ever.
+ */
 function createIntactCheck(written: unknown, effect: WriteOperatorStatus): (object: unknown) => boolean {
   const [status, time] = [readOwnStatus(written, effect), findControllerWriteTime(written)]
   return (object) =>
@@ -67,17 +75,20 @@ function readOwnStatus(object: unknown, effect: WriteOperatorStatus): unknown {
   return { ...status, conditions: status.conditions.filter(isOurs) }
 }
 
-/** The status subresource of a CRD cannot write annotations, so the copy of the choice takes a second write. */
-async function backUpChoice(object: unknown, on: Performing): Promise<Outcome> {
-  const read = KINDS.AddressReservation.read(object)
-  if ('invalid' in read || read.view.chosen.length === 0) return DONE
-  const { name, uid, chosen } = read.view
-  const backup = choiceBackup(read.view, chosen)
-  if (read.object.metadata.annotations[BACKUP] === backup) return DONE
+/**
+ * Copies a reservation's chosen IPs into its backup annotation. This takes a second write, because a CRD's status subresource
+ * ignores annotations.
+ */
+async function backUpChoice(object: unknown, deps: Performing): Promise<Outcome> {
+  const parsed = KINDS.AddressReservation.read(object)
+  if ('invalid' in parsed || parsed.view.chosen.length === 0) return DONE
+  const { name, uid, chosen } = parsed.view
+  const backup = choiceBackup(parsed.view, chosen)
+  if (parsed.object.metadata.annotations[BACKUP] === backup) return DONE
   const body = { metadata: { uid, annotations: { [BACKUP]: backup } } }
   const answer = await writeWithLease(
     { method: 'PATCH', path: `${pathOf('AddressReservation')}/${name}`, patch: 'merge', body },
-    on,
+    deps,
   )
   return answer.ok ? DONE : outcomeOf(answer)
 }

@@ -4,29 +4,34 @@ import type { Clock } from '@clarion/program/clock'
 import { type Spacing, waitAfter } from '../client/backoff.ts'
 import { MAX_IN_FLIGHT, Slots } from '../client/window.ts'
 
-const AGAIN: Spacing = { first: 1_000, longest: 10_000 } // ms: reports catch up as soon as the watches do
+/** The limit is the same as for watches, so that statuses catch up as soon after an outage as the cache does. */
+const OUTAGE_BACKOFF: Spacing = { first: 1_000, longest: 10_000 }
 const PAUSE_AFTER_FAILURE_MS = 1_000
 
 type Attempt = () => Promise<Outcome>
 
+/** Describes a write of desired state, such as a status, which is retried until it succeeds or a newer one replaces it. */
 export interface Report extends WantedWrite {
-  /** The failures which show that the write is not needed. */
+  /** The failures that end the retries, because they show that the write is not needed. */
   readonly endsWith?: readonly EffectRefusal[]
-  /** Asked before each repetition. */
+  /** Called before each retry. If it returns false, the write is dropped. */
   readonly isWanted?: () => boolean
 }
 
 interface Entry {
   report: Report
+  /** How many tries have found the server unavailable. It sets the backoff. */
   outages: number
   running: boolean
+  /** The newest write that has not begun yet. */
   next: { readonly attempt: Attempt; readonly result: PromiseWithResolvers<Outcome> } | undefined
   cancelRetry: () => void
 }
 
 /**
- * Writes of a state: only the last one of each object counts, and it is repeated until it is done. The caller gets the result of the first
- * try; after an outage the write is repeated within seconds, and after any other failure at its turn among the `Refusals`.
+ * A work queue that keeps only the newest write of each object, and retries it until it succeeds. The caller gets the outcome of
+ * the first try. If the server is unavailable, the retry follows within seconds. After any other failure, `Refusals` schedules
+ * it.
  */
 export class Latest {
   readonly #clock: Clock
@@ -34,7 +39,7 @@ export class Latest {
   readonly #refusals: Refusals
   readonly #entries = new Map<string, Entry>()
   readonly #slots = new Slots(() => MAX_IN_FLIGHT)
-  #closed = false
+  #isClosed = false
 
   constructor(clock: Clock, random: () => number, refusals: Refusals) {
     this.#refusals = refusals
@@ -60,21 +65,22 @@ export class Latest {
     return result.promise
   }
 
-  /** Repeats a former write, unless a write of the object is under way: that one is newer. */
+  /** Queues an earlier write again, unless a write of the same object is pending, which would be newer. */
   repeat(report: Report, attempt: Attempt): void {
     if (!this.#entries.has(report.object)) void this.run(report, attempt)
   }
 
   /**
-   * Runs an attempt of which there may be thousands. They wait here, before their requests are built. A failed one keeps its slot for a
-   * second, so that the tries at a server that is away do not grow with the number of Services.
+   * Limits the concurrency of writes that come in thousands. They wait here, before their requests are built. One that finds the
+   * server unavailable keeps its slot for a second, so that the rate of tries during an outage does not grow with the number of
+   * Services.
    */
   pace(attempt: Attempt): Promise<Outcome> {
     return new Promise((resolve, reject) => {
       const runAndPause = async (): Promise<void> => {
         const outcome = await attempt()
         resolve(outcome)
-        if (isServerAway(outcome) && !this.#closed)
+        if (isServerAway(outcome) && !this.#isClosed)
           await new Promise<void>((end) => this.#clock.after(PAUSE_AFTER_FAILURE_MS, end))
       }
       this.#slots.run(runAndPause).catch(reject)
@@ -82,7 +88,7 @@ export class Latest {
   }
 
   close(): void {
-    this.#closed = true
+    this.#isClosed = true
     for (const { cancelRetry } of this.#entries.values()) cancelRetry()
   }
 
@@ -91,7 +97,7 @@ export class Latest {
     while (entry.next !== undefined) {
       const { attempt, result } = entry.next
       entry.next = undefined
-      const outcome = this.#closed ? refuse('Unavailable', 'closed') : await attempt()
+      const outcome = this.#isClosed ? refuse('Unavailable', 'closed') : await attempt()
       result.resolve(outcome)
       if (entry.next === undefined) this.#noteOutcome(entry, attempt, outcome)
     }
@@ -100,15 +106,15 @@ export class Latest {
 
   #noteOutcome(entry: Entry, attempt: Attempt, outcome: Outcome): void {
     const { report } = entry
-    const again = () => {
+    const retry = () => {
       if (entry.running) return // A newer write is under way, and its outcome counts.
       if (report.isWanted?.() === false) this.#end(report)
       else void this.run(report, attempt)
     }
-    if (this.#closed || outcome.done || report.endsWith?.includes(outcome.why)) this.#end(report)
-    else if (!isServerAway(outcome)) this.#refusals.add(report, outcome, again)
-    else if (!this.#refusals.note(report, outcome, again))
-      entry.cancelRetry = this.#clock.after(waitAfter(++entry.outages, AGAIN, this.#random), again)
+    if (this.#isClosed || outcome.done || report.endsWith?.includes(outcome.why)) this.#end(report)
+    else if (!isServerAway(outcome)) this.#refusals.add(report, outcome, retry)
+    else if (!this.#refusals.note(report, outcome, retry))
+      entry.cancelRetry = this.#clock.after(waitAfter(++entry.outages, OUTAGE_BACKOFF, this.#random), retry)
   }
 
   #end({ object }: Report): void {

@@ -5,8 +5,8 @@ import type { ApiClient } from '../client/client.ts'
 export type OwnerReferences = readonly PlainObject[]
 
 /**
- * The owner of an object about a program is its pod, so that both are deleted together. Without a pod, or without the right to read it,
- * there is no owner.
+ * This program's pod, as the owner of its status objects, so that they are garbage-collected with it. The ownerReferences are
+ * empty outside a pod, and while the pod cannot be read.
  */
 export class Owner {
   readonly #client: Pick<ApiClient, 'request'>
@@ -20,6 +20,7 @@ export class Owner {
     this.#pod = pod
   }
 
+  /** Whether the pod has a deletionTimestamp. False if it cannot be read. */
   async isDeleted(): Promise<boolean> {
     return textAt(await this.#readPod(), 'metadata', 'deletionTimestamp') !== undefined
   }

@@ -33,14 +33,17 @@ import { writeOperatorStatus } from './operator-status.ts'
 import type { Report } from './order.ts'
 import { known, type Performing, writeWithLease } from './performing.ts'
 
-/** Does one effect at the API server. The server's answer is known at once, before the watch reports it. */
-export async function perform(effect: Effect, on: Performing): Promise<Outcome> {
+/**
+ * Performs one effect at the API server. Writes of claims and Services are tried once, and their results enter the cache before
+ * the watch reports them. The "reports", such as status objects, go through a queue that retries them.
+ */
+export async function perform(effect: Effect, deps: Performing): Promise<Outcome> {
   // A former leader drops its reports, because the next leader writes all of them again.
-  const report = (object: string, more?: Partial<Report>): Report => ({
+  const report = (object: string, overrides?: Partial<Report>): Report => ({
     object,
     effect: effect.do,
-    isWanted: () => on.mayWrite() === undefined,
-    ...more,
+    isWanted: () => deps.mayWrite() === undefined,
+    ...overrides,
   })
   switch (effect.do) {
     case 'claim-address':
@@ -52,68 +55,68 @@ export async function perform(effect: Effect, on: Performing): Promise<Outcome> 
     case 'delete-claim':
     case 'rest-claim':
     case 'end-rest':
-      return performClaim(effect, on)
+      return performClaim(effect, deps)
     case 'write-status':
-      return writeStatus(effect, on)
+      return writeStatus(effect, deps)
     case 'write-condition':
     case 'remove-condition':
-      return writeCondition(effect, on)
+      return writeCondition(effect, deps)
     case 'record-event':
     case 'record-node-event':
     case 'record-operator-event':
-      return on.events.record(effect)
+      return deps.events.record(effect)
     case 'make-gossip-secret':
-      return on.latest.run({ object: 'gossip Secret', effect: effect.do, endsWith: ['AlreadyExists'] }, () =>
-        createGossipSecret(effect, on),
+      return deps.latest.run({ object: 'gossip Secret', effect: effect.do, endsWith: ['AlreadyExists'] }, () =>
+        createGossipSecret(effect, deps),
       )
     case 'keep-config':
-      return on.latest.run(report('kept configuration'), () => writeKeptConfig(effect, on))
+      return deps.latest.run(report('kept configuration'), () => writeKeptConfig(effect, deps))
     case 'list-dormant-peers':
-      return on.latest.run(report('dormant peers'), () => listDormantPeers(effect, on))
+      return deps.latest.run(report('dormant peers'), () => listDormantPeers(effect, deps))
     case 'write-l2-status':
     case 'delete-l2-status': {
-      const { l2Statuses } = on
+      const { l2Statuses } = deps
       if (l2Statuses === undefined) return refuse('Forbidden', 'only a speaker says what it answers')
       l2Statuses.former.noteAnswering(effect.service, effect.do === 'write-l2-status')
-      return writeReport(report(`ServiceL2Status ${effect.service}`, { service: effect.service }), on, (writeAgain) =>
-        on.latest.pace(() =>
+      return writeReport(report(`ServiceL2Status ${effect.service}`, { service: effect.service }), deps, (writeAgain) =>
+        deps.latest.pace(() =>
           effect.do === 'write-l2-status' ? l2Statuses.write(effect, writeAgain) : l2Statuses.delete(effect),
         ),
       )
     }
     case 'delete-former-l2-statuses': {
-      const { l2Statuses, latest } = on
+      const { l2Statuses, latest } = deps
       if (l2Statuses === undefined) return refuse('Forbidden', 'only a speaker says what it answers')
       l2Statuses.former.note(effect)
       return latest.run(report('ServiceL2Status of former owners'), () => l2Statuses.former.remove())
     }
     case 'write-bgp-status':
     case 'delete-bgp-status': {
-      const { bgpStatuses } = on
+      const { bgpStatuses } = deps
       if (bgpStatuses === undefined) return refuse('Forbidden', 'only a speaker says what it routes')
-      return writeReport(report(`ServiceBGPStatus ${effect.service}`, { service: effect.service }), on, (writeAgain) =>
-        on.latest.pace(() =>
+      return writeReport(report(`ServiceBGPStatus ${effect.service}`, { service: effect.service }), deps, (writeAgain) =>
+        deps.latest.pace(() =>
           effect.do === 'write-bgp-status' ? bgpStatuses.write(effect, writeAgain) : bgpStatuses.delete(effect),
         ),
       )
     }
     case 'write-pool-status':
-      return writeReport(report(`IPAddressPool ${effect.pool}`, { endsWith: ['NotFound'] }), on, (writeAgain) =>
-        writePoolStatus(effect, on, writeAgain),
+      return writeReport(report(`IPAddressPool ${effect.pool}`, { endsWith: ['NotFound'] }), deps, (writeAgain) =>
+        writePoolStatus(effect, deps, writeAgain),
       )
     case 'write-reservation-status':
     case 'write-quota-status':
-      return writeReport(report(`${effect.do} ${effect.name}`, { endsWith: ['NotFound', 'Conflict'] }), on, (writeAgain) =>
-        writeOperatorStatus(effect, on, writeAgain),
+      return writeReport(report(`${effect.do} ${effect.name}`, { endsWith: ['NotFound', 'Conflict'] }), deps, (writeAgain) =>
+        writeOperatorStatus(effect, deps, writeAgain),
       )
     case 'write-configuration-state':
-      return writeReport(report(`ConfigurationState ${effect.name}`), on, (writeAgain) =>
-        writeConfigurationState(effect, on.states, writeAgain),
+      return writeReport(report(`ConfigurationState ${effect.name}`), deps, (writeAgain) =>
+        writeConfigurationState(effect, deps.states, writeAgain),
       )
   }
 }
 
-/** Writes a report of this program. The writer calls `writeAgain` when somebody has deleted or overwritten it. */
+/** Queues a report. `write` gets a callback that queues it again, for when somebody else deletes or overwrites the object. */
 function writeReport(
   report: Report,
   { latest }: Performing,
@@ -123,54 +126,55 @@ function writeReport(
   return latest.run(report, attempt)
 }
 
-async function writeStatus(effect: WriteStatus, on: Performing): Promise<Outcome> {
+/** Writes a Service's IPs, after it has checked the effect's preconditions on claims at the API server. */
+async function writeStatus(effect: WriteStatus, deps: Performing): Promise<Outcome> {
   for (const address of effect.onlyIfClaimed ?? []) {
-    const held = await holds(effect.uid, address, on)
-    if (typeof held !== 'boolean') return held
-    if (!held) return refuse('Conflict', `the claim of ${address} is not this Service's any more`)
+    const isHolder = await holds(effect.uid, address, deps)
+    if (typeof isHolder !== 'boolean') return isHolder
+    if (!isHolder) return refuse('Conflict', `the claim of ${address} is not this Service's any more`)
   }
   for (const address of effect.unlessClaimed ?? []) {
-    const held = await holds(effect.uid, address, on)
-    if (typeof held !== 'boolean') return held
-    if (held) return refuse('Conflict', `the claim of ${address} is this Service's after all`)
+    const isHolder = await holds(effect.uid, address, deps)
+    if (typeof isHolder !== 'boolean') return isHolder
+    if (isHolder) return refuse('Conflict', `the claim of ${address} is this Service's after all`)
   }
-  const view = on.facts.services.get(effect.service)
-  const body = mergePatch(releaseMark(effect, view), assignedPatch(effect, view, on.wallNow()) ?? {})
-  const backsUp = on.backsUpServices && view !== undefined && isBackupDue(view, effect.ips)
-  return patchService(effect.service, backsUp ? withBackupPatch(body, view, effect.ips) : body, on)
+  const service = deps.facts.services.get(effect.service)
+  const body = mergePatch(releaseMark(effect, service), assignedPatch(effect, service, deps.wallNow()) ?? {})
+  const backsUp = deps.backsUpServices && service !== undefined && isBackupDue(service, effect.ips)
+  return patchService(effect.service, backsUp ? withBackupPatch(body, service, effect.ips) : body, deps)
 }
 
-async function patchService(key: ServiceKey, body: PlainObject, on: Performing): Promise<Outcome> {
+async function patchService(key: ServiceKey, body: PlainObject, deps: Performing): Promise<Outcome> {
   const path = `${servicePath(key)}/status`
-  const outcome = known(await writeWithLease({ method: 'PATCH', path, patch: 'strategic', body }, on), 'Service', on)
-  if (!outcome.done && (outcome.why === 'NotFound' || outcome.why === 'Conflict')) on.facts.outdated(key)
+  const outcome = known(await writeWithLease({ method: 'PATCH', path, patch: 'strategic', body }, deps), 'Service', deps)
+  if (!outcome.done && (outcome.why === 'NotFound' || outcome.why === 'Conflict')) deps.facts.outdated(key)
   return outcome
 }
 
-async function writePoolStatus(effect: WritePoolStatus, on: Performing, writeAgain: () => void): Promise<Outcome> {
-  const path = `${pathOf('IPAddressPool', on.namespace)}/${effect.pool}/status`
-  const answer = await writeWithLease({ method: 'PATCH', path, patch: 'merge', body: poolStatusPatch(effect) }, on)
+async function writePoolStatus(effect: WritePoolStatus, deps: Performing, writeAgain: () => void): Promise<Outcome> {
+  const path = `${pathOf('IPAddressPool', deps.namespace)}/${effect.pool}/status`
+  const answer = await writeWithLease({ method: 'PATCH', path, patch: 'merge', body: poolStatusPatch(effect) }, deps)
   if (!answer.ok) return outcomeOf(answer)
-  on.poolRestorer.keep(effect.pool, answer.body, writeAgain)
+  deps.poolRestorer.keep(effect.pool, answer.body, writeAgain)
   return DONE
 }
 
-/** One condition of a Service. It is tried once: a later one may differ. */
-async function writeCondition(effect: WriteCondition | RemoveCondition, on: Performing): Promise<Outcome> {
-  const view = on.facts.services.get(effect.service)
-  const body = conditionPatch(effect, view, on.wallNow())
-  const mayBackUp = on.backsUpServices && view !== undefined && effect.type === ADDRESS_ASSIGNED
-  const backsUp = mayBackUp && ('backsUp' in effect || isBackupDue(view, view.ips))
-  return patchService(effect.service, backsUp ? withBackupPatch(body, view, view.ips) : body, on)
+/** Sets or removes one condition of a Service. It is not retried here, because the desired condition may have changed by then. */
+async function writeCondition(effect: WriteCondition | RemoveCondition, deps: Performing): Promise<Outcome> {
+  const service = deps.facts.services.get(effect.service)
+  const body = conditionPatch(effect, service, deps.wallNow())
+  const mayBackUp = deps.backsUpServices && service !== undefined && effect.type === ADDRESS_ASSIGNED
+  const backsUp = mayBackUp && ('backsUp' in effect || isBackupDue(service, service.ips))
+  return patchService(effect.service, backsUp ? withBackupPatch(body, service, service.ips) : body, deps)
 }
 
-export interface Making {
+export interface GossipSecretDeps {
   readonly client: Pick<ApiClient, 'request'>
   readonly namespace: string
 }
 
-/** Creates the Secret unless there is one. A missing Deployment is no owner. */
-async function createGossipSecret(effect: MakeGossipSecret, { client, namespace }: Making): Promise<Outcome> {
+/** Creates the gossip Secret, or fails with AlreadyExists. The effect's Deployment becomes its owner, if that exists. */
+async function createGossipSecret(effect: MakeGossipSecret, { client, namespace }: GossipSecretDeps): Promise<Outcome> {
   let uid: string | undefined
   if (effect.deployment !== undefined) {
     const path = `/apis/apps/v1/namespaces/${namespace}/deployments/${effect.deployment}`
@@ -179,6 +183,6 @@ async function createGossipSecret(effect: MakeGossipSecret, { client, namespace 
     uid = answer.ok ? textAt(answer.body, 'metadata', 'uid') : undefined
   }
   const body = gossipSecretObject(effect, namespace, uid)
-  const made = await client.request({ method: 'POST', path: `/api/v1/namespaces/${namespace}/secrets`, body })
-  return made.ok ? DONE : outcomeOf(made)
+  const created = await client.request({ method: 'POST', path: `/api/v1/namespaces/${namespace}/secrets`, body })
+  return created.ok ? DONE : outcomeOf(created)
 }

@@ -1,4 +1,4 @@
-/** What the writers of all effects share. */
+/** The dependencies and helpers that the writers of all effects share. */
 
 import type { Serial } from '@clarion/cluster'
 import { DONE } from '@clarion/cluster'
@@ -12,30 +12,30 @@ import type { Latest } from './order.ts'
 import type { Restorer } from './restorer.ts'
 import type { ServiceStatuses } from './service-statuses.ts'
 
-/** The tools for effects at an API server. */
 export interface Performing {
   readonly client: Pick<ApiClient, 'request'>
   readonly facts: ApiFacts
   readonly events: EventRecorder
+  /** The writers of a speaker's status objects. The controller has neither. */
   readonly l2Statuses: ServiceStatuses<WriteL2Status> | undefined
   readonly bgpStatuses: ServiceStatuses<WriteBgpStatus> | undefined
   readonly states: ConfigurationStatesOptions
   readonly poolRestorer: Pick<Restorer, 'keep'>
   readonly operatorRestorers: Readonly<Record<'AddressReservation' | 'AddressQuota', Restorer>>
   readonly latest: Latest
-  /** By address: Services that begin to share one at the same time do not conflict. */
+  /** Serializes the edits of each address's claim, so that Services that begin to share an IP at the same time do not conflict. */
   readonly claims: Serial
   readonly namespace: string
-  /** Services get the annotation for backups. */
+  /** Whether Services get the backup annotation. */
   readonly backsUpServices: boolean
   readonly wallNow: () => number
-  /** The last check before a write of the leader: a reason refuses it. */
+  /** Called just before a write that needs the Lease. If it returns a message, the write is not sent. */
   readonly mayWrite: () => string | undefined
-  /** Milliseconds that such a write may take. */
+  /** Returns the timeout of a write that needs the Lease, in milliseconds. */
   readonly writeWithin: (() => number) | undefined
 }
 
-/** For the writes of the leader: the last check comes before each, also when it is repeated. */
+/** Sends a write that only the leader may make. `mayWrite` is checked after the wait in the queue, and again before each retry. */
 export function writeWithLease(
   request: ApiRequest,
   { client, mayWrite, writeWithin }: Pick<Performing, 'client' | 'mayWrite' | 'writeWithin'>,
@@ -43,7 +43,7 @@ export function writeWithLease(
   return client.request({ ...request, lastLook: mayWrite, within: writeWithin })
 }
 
-/** Puts the object of the server's answer among the facts. */
+/** Puts the object that a write has returned into the cache, and converts the response to an Outcome. */
 export function known(answer: ApiAnswer, kind: 'AddressClaim' | 'Service', { facts }: Performing): Outcome {
   if (!answer.ok) return outcomeOf(answer)
   facts.stores[kind].put(answer.body)

@@ -6,9 +6,10 @@ import { isNewer, type Sink } from '../watch/store.ts'
 import type { Follower } from '../watch/watch-named.ts'
 import { Repairs } from './repairs.ts'
 
-/** Our own writes of an object are over by then. */
+/** The delay before a repair. It lets our own writes of an object finish, whose intermediate states can look like damage. */
 const RESTORE_AFTER_MS = 2_000
 
+/** An object as we last wrote it. */
 interface Kept {
   readonly uid: string | undefined
   readonly version: string
@@ -16,51 +17,66 @@ interface Kept {
   readonly isIntact: (object: unknown) => boolean
 }
 
-/** Watches the objects in which a program reports, and has them written again when somebody else deletes or overwrites them. */
+/** Watches the status objects of this program, and has them written again when somebody else deletes or overwrites them. */
 export class Restorer {
   readonly #follower: Follower
   readonly #reflector: Reflector
   readonly #repairs: Repairs
-  readonly #report: (writer: string | undefined) => void
-  readonly #leads: () => boolean
+  readonly #reportFight: (writer: string | undefined) => void
+  readonly #isLeader: () => boolean
+  /** The protected objects, by name. */
   readonly #kept = new Map<string, Kept>()
+  /** The names of the protected objects that were deleted or rolled back. */
   readonly #gone = new Set<string>()
-  /** The last version of objects that did not look intact. It may be a step of our own writes, so it is evaluated again after the pause. */
-  readonly #doubted = new Map<string, unknown>()
+  /**
+   * The latest version of each object that failed `isIntact`. It may be a step of our own writes, so it is checked again after
+   * the delay.
+   */
+  readonly #suspects = new Map<string, unknown>()
   #isWatching = false
   #onUnkept: (object: unknown) => void = () => {}
   #cancelRestore: (() => void) | undefined
 
-  /** `report` is called if somebody undoes each repair. A program that does not lead forgets a changed object, because its successor has written it. */
+  /**
+   * `reportFight` is called if somebody undoes each repair. While `isLeader` is false, a changed object is forgotten instead of
+   * repaired, because the next leader has written it.
+   */
   constructor(
     follower: Follower,
     collection: Collection,
-    report: (writer: string | undefined) => void = () => {},
-    leads = () => true,
+    reportFight: (writer: string | undefined) => void = () => {},
+    isLeader = () => true,
   ) {
-    this.#leads = leads
+    this.#isLeader = isLeader
     this.#follower = follower
     this.#repairs = new Repairs(follower.clock)
-    this.#report = report
-    // The writes report a server that is away, so this watch stays quiet.
+    this.#reportFight = reportFight
+    // Failures of this watch are ignored, because the writes already report an outage.
     this.#reflector = new Reflector({ ...follower, collection, sink: this.#createSink(), timing: TIMING, onTrouble() {} })
   }
 
-  /** Keeps the object that the server has answered with, by default with that status. The watch begins with the first one. */
+  /**
+   * Protects the object that a write has returned: `restore` is called if it is deleted or fails `isIntact`, which by default
+   * compares the status. The first call starts the watch.
+   */
   keep(name: string, object: unknown, restore: () => void, isIntact = hasStatus(at(object, 'status'))): void {
-    // The answer to our write can arrive after the watch has reported the object's deletion. Only a new object makes up for that.
+    // The response to our write can arrive after the watch has reported the deletion. So only a new uid cancels the pending
+    // repair.
     if (this.#kept.get(name)?.uid !== uidOf(object)) this.#gone.delete(name)
     this.#kept.set(name, { uid: uidOf(object), version: versionOf(object), restore, isIntact })
     if (!this.#isWatching) void this.#reflector.run()
     this.#isWatching = true
   }
 
-  /** Sets the one listener, which gets each object of a list that is not kept. */
+  /** Sets the one listener, which gets each listed object that `keep` does not protect. */
   onUnkept(listener: (object: unknown) => void): void {
     this.#onUnkept = listener
   }
 
-  /** Reads along with the watch that feeds this sink, and starts none itself. Such objects are the operator's, so a deleted one is forgotten. */
+  /**
+   * Returns a sink that feeds both `other` and this restorer, which then starts no watch of its own. This is for objects that the
+   * operator creates, so a deleted one is forgotten instead of restored.
+   */
   shareWatch(other: Sink): Sink {
     const own = this.#createSink()
     this.#isWatching = true
@@ -95,31 +111,31 @@ export class Restorer {
   }
 
   #createSink(): Sink {
-    let listed: Set<string | undefined> | undefined
+    let listedUids: Set<string | undefined> | undefined
     let isRewound = false
     return {
       begin(rewound) {
-        listed = new Set()
+        listedUids = new Set()
         isRewound = rewound
       },
       put: (object, listVersion) => {
-        listed?.add(uidOf(object))
+        listedUids?.add(uidOf(object))
         const name = nameOf(object)
         const kept = this.#kept.get(name)
         if (kept === undefined && listVersion !== undefined) this.#onUnkept(object)
         // A list that should have our write, and has an older version, comes from a restored etcd.
         const mustBeListed = kept !== undefined && listVersion !== undefined && (isRewound || !isNewer(kept.version, listVersion))
         if (mustBeListed && isNewer(kept.version, versionOf(object))) this.#noteGone(name)
-        if (kept?.isIntact(object) !== false) return void this.#doubted.delete(name)
-        this.#doubted.set(name, object)
+        if (kept?.isIntact(object) !== false) return void this.#suspects.delete(name)
+        this.#suspects.set(name, object)
         this.#restoreSoon()
       },
       end: (listVersion) => {
         for (const [name, { uid, version }] of this.#kept) {
           const isNewerThanList = !isRewound && isNewer(version, listVersion)
-          if (!isNewerThanList && !listed?.has(uid)) this.#noteGone(name)
+          if (!isNewerThanList && !listedUids?.has(uid)) this.#noteGone(name)
         }
-        listed = undefined
+        listedUids = undefined
       },
       remove: (object) => {
         const name = nameOf(object)
@@ -136,25 +152,30 @@ export class Restorer {
   #restoreSoon(): void {
     this.#cancelRestore ??= this.#follower.clock.after(RESTORE_AFTER_MS, () => {
       this.#cancelRestore = undefined
-      const overwritten = [...this.#doubted.keys()].filter((name) => this.#isOverwritten(name))
-      for (const name of new Set([...this.#gone, ...overwritten])) this.#restore(name, findOtherWriter(this.#doubted.get(name)))
+      const overwritten = [...this.#suspects.keys()].filter((name) => this.#isOverwritten(name))
+      for (const name of new Set([...this.#gone, ...overwritten])) this.#restore(name, findOtherWriter(this.#suspects.get(name)))
       this.#gone.clear()
-      this.#doubted.clear()
+      this.#suspects.clear()
     })
   }
 
   #restore(name: string, writer: string | undefined): void {
-    if (!this.#leads()) this.forget(name)
+    if (!this.#isLeader()) this.forget(name)
     const kept = this.#kept.get(name)
-    const repair = { object: name, content: '', again: () => this.#restore(name, writer), report: () => this.#report(writer) }
+    const repair = {
+      object: name,
+      content: '',
+      again: () => this.#restore(name, writer),
+      report: () => this.#reportFight(writer),
+    }
     if (kept === undefined || this.#repairs.holdsBack(repair)) return
     this.#repairs.done(repair)
     kept.restore()
   }
 
   #isOverwritten(name: string): boolean {
-    const [kept, seen] = [this.#kept.get(name), this.#doubted.get(name)]
-    return kept !== undefined && isNewer(versionOf(seen), kept.version) && !kept.isIntact(seen)
+    const [kept, suspect] = [this.#kept.get(name), this.#suspects.get(name)]
+    return kept !== undefined && isNewer(versionOf(suspect), kept.version) && !kept.isIntact(suspect)
   }
 }
 

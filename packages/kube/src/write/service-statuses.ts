@@ -23,7 +23,7 @@ export interface StatusesOptions {
   readonly client: Pick<ApiClient, 'request'>
   readonly namespace: string
   readonly node: string
-  /** A text that no other pod has: a new speaker may begin before the former one of its node has ended. */
+  /** Identifies this pod in the objects' names, because a new speaker may start before the old one of its node has ended. */
   readonly instance: string
   readonly owner: Owner
   readonly latest: Latest
@@ -31,12 +31,15 @@ export interface StatusesOptions {
   readonly hash: (text: string) => string
 }
 
-/** An object of ours. */
+/** Our knowledge of a status object that this process has created. */
 interface Written {
   readonly name: string
-  /** undefined: the request to create it had no answer, so it may exist. */
+  /** The annotations that were last written. Undefined if it is unclear whether our POST has created the object. */
   annotations: PlainObject | undefined
-  /** undefined: it has none yet, somebody else has written the object, or a request without an answer may have changed or deleted it. */
+  /**
+   * The status that was last written, as JSON. Undefined if there is none yet, if somebody else has written the object, or if a
+   * request without a response may have changed or deleted it.
+   */
   status: string | undefined
 }
 
@@ -64,8 +67,8 @@ function annotationsOf(object: unknown): PlainObject {
 }
 
 /**
- * The status objects of one kind for this node. A status describes a running program, so those of a former process of this speaker are
- * removed before the first one is written, and those of a former owner after a takeover.
+ * Writes this node's ServiceL2Status or ServiceBGPStatus objects, one per Service. A status describes a running speaker. So those
+ * of an earlier process on this node are deleted before the first write, and those of a former owner after a takeover.
  */
 export class ServiceStatuses<Write extends AboutService> {
   readonly former: FormerStatuses
@@ -73,17 +76,17 @@ export class ServiceStatuses<Write extends AboutService> {
   readonly #options: StatusesOptions
   readonly #path: string
   readonly #written = new Map<ServiceKey, Written>()
-  /** Repeats the newest write of a Service. */
+  /** For each Service that should have a status, the function that queues its newest write again. */
   readonly #writeAgain = new Map<ServiceKey, () => void>()
-  /** One removal for all writes: a second one would remove new statuses too. */
-  #begun: Promise<Outcome> | undefined
+  /** All writes wait for this one cleanup, because a second one would delete new statuses too. */
+  #startupCleanup: Promise<Outcome> | undefined
 
   constructor(kind: StatusKind<Write>, options: StatusesOptions) {
     this.#kind = kind
     this.#options = options
     this.#path = pathOf(kind.kind, options.namespace)
     const removeWhile = (item: unknown, isLeft: () => boolean) =>
-      this.#removeLeft(item, (name) => options.latest.pace(async () => (isLeft() ? this.#remove(name) : DONE)))
+      this.#removeLeftover(item, (name) => options.latest.pace(async () => (isLeft() ? this.#remove(name) : DONE)))
     this.former = new FormerStatuses({
       ...options,
       list: (labelSelector) => this.#list({ labelSelector }),
@@ -97,28 +100,28 @@ export class ServiceStatuses<Write extends AboutService> {
     })
   }
 
-  /** Removes the statuses of a former process, unless that is done. */
+  /** Deletes the statuses of an earlier process on this node. It runs once, or again if it has failed. */
   begin(): Promise<Outcome> {
-    this.#begun ??= this.#removeFormer().then((outcome) => {
-      if (!outcome.done) this.#begun = undefined
+    this.#startupCleanup ??= this.#removeOfEarlierProcess().then((outcome) => {
+      if (!outcome.done) this.#startupCleanup = undefined
       return outcome
     })
-    return this.#begun
+    return this.#startupCleanup
   }
 
-  async #removeFormer(): Promise<Outcome> {
+  async #removeOfEarlierProcess(): Promise<Outcome> {
     const items = await this.#list(selectNode(this.#options.node, this.#options.hash))
     if ('done' in items) return items
     for (const item of items) {
       // A restarted container uses the same names, so by the time of a repetition the object may be ours.
       const isOurs = (name: string) => this.#written.get(serviceOf(item))?.name === name
-      await this.#removeLeft(item, async (name) => (isOurs(name) ? DONE : this.#remove(name)))
+      await this.#removeLeftover(item, async (name) => (isOurs(name) ? DONE : this.#remove(name)))
     }
     return DONE
   }
 
-  /** Each deletion of another process's object is repeated by itself, so that a refused one holds up no other write. */
-  async #removeLeft(item: unknown, remove: (name: string) => Promise<Outcome>): Promise<Outcome> {
+  /** Queues the deletion of a leftover object. Each is retried separately, so that a refused one blocks no other write. */
+  async #removeLeftover(item: unknown, remove: (name: string) => Promise<Outcome>): Promise<Outcome> {
     const name = textAt(item, 'metadata', 'name')
     if (name === undefined) return DONE
     const { kind, namePrefix } = this.#kind
@@ -133,18 +136,21 @@ export class ServiceStatuses<Write extends AboutService> {
     return Array.isArray(items) ? items : []
   }
 
-  /** Updates the object in place: other tools follow it. Calls `writeAgain` when somebody else has deleted or overwritten it. */
+  /**
+   * Creates the Service's status object, or updates it in place, because other tools watch it. `writeAgain` is called if somebody
+   * else later deletes or overwrites it.
+   */
   async write(effect: Write, writeAgain = () => {}): Promise<Outcome> {
     this.#writeAgain.set(effect.service, writeAgain)
-    const begun = await this.begin()
-    if (!begun.done) return begun
-    const known = this.#written.get(effect.service)
-    if (known?.annotations === undefined) {
+    const cleanup = await this.begin()
+    if (!cleanup.done) return cleanup
+    const written = this.#written.get(effect.service)
+    if (written?.annotations === undefined) {
       const removed = await this.#removeWritten(effect.service)
       return removed.done ? this.#create(effect) : removed
     }
-    const annotated = await this.#setAnnotations(effect, known)
-    const outcome = annotated.done ? await this.#setStatus(effect, known) : annotated
+    const annotated = await this.#setAnnotations(effect, written)
+    const outcome = annotated.done ? await this.#setStatus(effect, written) : annotated
     if (outcome.done || outcome.why !== 'NotFound') return outcome
     this.#written.delete(effect.service) // it was deleted by others
     return this.#create(effect)
@@ -157,16 +163,16 @@ export class ServiceStatuses<Write extends AboutService> {
 
   async #removeWritten(service: ServiceKey): Promise<Outcome> {
     this.#options.restorer.forget(this.#nameOf(service))
-    const begun = await this.begin()
-    const known = this.#written.get(service)
-    if (!begun.done || known === undefined) return begun
-    const outcome = await this.#remove(known.name)
+    const cleanup = await this.begin()
+    const written = this.#written.get(service)
+    if (!cleanup.done || written === undefined) return cleanup
+    const outcome = await this.#remove(written.name)
     if (outcome.done) this.#written.delete(service)
-    else known.status = undefined // The next write patches the object, and creates it if it is gone.
+    else written.status = undefined // The next write patches the object, and creates it if it is gone.
     return outcome
   }
 
-  /** Two writes: the server drops the status of a new object. */
+  /** Creating takes two writes, because the API server drops `status` from a POST. */
   async #create(effect: Write): Promise<Outcome> {
     const { client, owner } = this.#options
     const name = this.#nameOf(effect.service)
@@ -182,52 +188,52 @@ export class ServiceStatuses<Write extends AboutService> {
       this.#written.set(effect.service, { name, annotations: undefined, status: undefined }) // the next write removes it first
       return refuse('Unavailable', answer.message)
     }
-    const known = { name, annotations: annotationsOf(wanted), status: undefined }
-    this.#written.set(effect.service, known)
-    this.#keep(effect, known, answer.body)
-    return this.#setStatus(effect, known)
+    const written = { name, annotations: annotationsOf(wanted), status: undefined }
+    this.#written.set(effect.service, written)
+    this.#protect(effect, written, answer.body)
+    return this.#setStatus(effect, written)
   }
 
-  async #setAnnotations(effect: Write, known: Written): Promise<Outcome> {
+  async #setAnnotations(effect: Write, written: Written): Promise<Outcome> {
     const wanted = annotationsOf(this.#render(effect))
-    const isInDoubt = known.status === undefined && Object.keys(wanted).length > 0
-    if (!isInDoubt && isDeepStrictEqual(wanted, known.annotations)) return DONE
-    const removed = Object.fromEntries(Object.keys(known.annotations ?? {}).map((name) => [name, null]))
+    const isInDoubt = written.status === undefined && Object.keys(wanted).length > 0
+    if (!isInDoubt && isDeepStrictEqual(wanted, written.annotations)) return DONE
+    const removed = Object.fromEntries(Object.keys(written.annotations ?? {}).map((name) => [name, null]))
     const body = { metadata: { annotations: { ...removed, ...wanted } } }
     const answer = await this.#options.client.request({
       method: 'PATCH',
-      path: `${this.#path}/${known.name}`,
+      path: `${this.#path}/${written.name}`,
       patch: 'merge',
       body,
     })
     if (!answer.ok) {
       // The patch may have been applied, so the next write must set or remove each of these annotations.
-      known.annotations = Object.fromEntries(Object.keys(body.metadata.annotations).map((name) => [name, null]))
+      written.annotations = Object.fromEntries(Object.keys(body.metadata.annotations).map((name) => [name, null]))
       return outcomeOf(answer)
     }
-    known.annotations = wanted
+    written.annotations = wanted
     return DONE
   }
 
-  async #setStatus(effect: Write, known: Written): Promise<Outcome> {
+  async #setStatus(effect: Write, written: Written): Promise<Outcome> {
     const { status } = this.#render(effect)
     const text = JSON.stringify(status)
-    if (status === undefined || text === known.status) return DONE
+    if (status === undefined || text === written.status) return DONE
     const { client } = this.#options
-    const path = `${this.#path}/${known.name}/status`
+    const path = `${this.#path}/${written.name}/status`
     const answer = await client.request({ method: 'PATCH', path, patch: 'merge', body: { status } })
     if (!answer.ok) {
-      if (refusalOf(answer) === 'Unavailable') known.status = undefined // The patch may have been applied.
+      if (refusalOf(answer) === 'Unavailable') written.status = undefined // The patch may have been applied.
       return outcomeOf(answer)
     }
-    known.status = text
-    this.#keep(effect, known, answer.body)
+    written.status = text
+    this.#protect(effect, written, answer.body)
     return DONE
   }
 
-  #keep({ service }: AboutService, known: Written, object: unknown): void {
-    this.#options.restorer.keep(known.name, object, () => {
-      known.status = undefined
+  #protect({ service }: AboutService, written: Written, object: unknown): void {
+    this.#options.restorer.keep(written.name, object, () => {
+      written.status = undefined
       this.#writeAgain.get(service)?.()
     })
   }

@@ -17,7 +17,7 @@ export interface LoginEnvironment {
   readonly env: NodeJS.ProcessEnv
   /** Milliseconds, monotonic. */
   readonly now: () => number
-  /** A person waits: a login plugin may prompt at the terminal. */
+  /** A person runs the program, so a login plugin may prompt at the terminal. */
   readonly interactive?: boolean | undefined
 }
 
@@ -26,16 +26,19 @@ interface Login {
   readonly read: () => Promise<Credentials>
 }
 
-/** Credentials of a context's user. Each new login reads the context. `read` rejects with a sentence that has no secret. */
+/**
+ * Returns the source of a kubeconfig user's credentials. Each new login calls `readContext`, to pick up changes of the file. The
+ * errors of `read` contain no secrets.
+ */
 export function authentication(
   readContext: () => Promise<KubeconfigContext>,
-  surroundings: LoginEnvironment,
+  environment: LoginEnvironment,
 ): Source<Credentials> {
-  const { now } = surroundings
+  const { now } = environment
   const pause = new LoginPause()
   /** The login that has succeeded, until it fails or is refused. client-node keeps the answer of its plugin until that expires. */
   let current: (Login & { readonly since: number }) | undefined
-  let last: { readonly context: KubeconfigContext; readonly outcome: Promise<Credentials> } | undefined
+  let lastAttempt: { readonly context: KubeconfigContext; readonly outcome: Promise<Credentials> } | undefined
 
   function dropLogin(): void {
     pause.noteLoss(current === undefined ? 0 : now() - current.since, now())
@@ -43,9 +46,9 @@ export function authentication(
   }
 
   async function readLogin(login: Login): Promise<Credentials> {
-    last = { context: login.context, outcome: login.read() }
+    lastAttempt = { context: login.context, outcome: login.read() }
     try {
-      const credentials = await last.outcome
+      const credentials = await lastAttempt.outcome
       current ??= { ...login, since: now() }
       return credentials
     } catch (error) {
@@ -54,13 +57,14 @@ export function authentication(
     }
   }
 
-  // `rotating` runs one of these at a time, so a person never sees two prompts.
+  // `rotating` never runs this function twice at a time, so a person never sees two prompts.
   const credentials = rotating(async () => {
     if (current !== undefined) return readLogin(current)
     const context = await readContext()
-    const isSamePlugin = context.user.exec !== undefined && isDeepStrictEqual(context, last?.context)
-    if (last !== undefined && isSamePlugin && !pause.isOver(now())) return last.outcome
-    return readLogin({ context, read: await loginOf(context, surroundings) })
+    const isSamePlugin = context.user.exec !== undefined && isDeepStrictEqual(context, lastAttempt?.context)
+    // During the backoff, reuse the last result instead of starting the same plugin again.
+    if (lastAttempt !== undefined && isSamePlugin && !pause.isOver(now())) return lastAttempt.outcome
+    return readLogin({ context, read: await prepareLogin(context, environment) })
   }, now)
   return {
     read: () => credentials.read(),
@@ -71,8 +75,8 @@ export function authentication(
   }
 }
 
-async function loginOf(context: KubeconfigContext, surroundings: LoginEnvironment): Promise<() => Promise<Credentials>> {
-  const { env, interactive = false } = surroundings
+async function prepareLogin(context: KubeconfigContext, environment: LoginEnvironment): Promise<() => Promise<Credentials>> {
+  const { env, interactive = false } = environment
   const { cluster } = context
   const server = new URL(cluster.server)
   const isSecure = server.protocol === 'https:'
@@ -92,7 +96,7 @@ async function loginOf(context: KubeconfigContext, surroundings: LoginEnvironmen
         proxyUrl,
       },
     ],
-    users: [userOf(user, plugin)],
+    users: [toClientNodeUser(user, plugin)],
     contexts: [{ name: 'context', cluster: 'cluster', user: 'user' }],
     currentContext: 'context',
   })
@@ -106,14 +110,14 @@ async function loginOf(context: KubeconfigContext, surroundings: LoginEnvironmen
     })
     const headers = headersOf(options, user)
     const tls = tlsOf(options)
-    if (headers.authorization === undefined && tls.cert === undefined) mustNotBeNobody(user)
+    if (headers.authorization === undefined && tls.cert === undefined) throwIfLoginExpected(user)
     const { agent } = options
     const proxy = proxyUrl && agent instanceof Agent ? adjustProxyAgent(agent, proxyUrl, server, tls) : undefined
     return { headers, tls, proxy }
   }
 }
 
-function userOf(user: Partial<KubeconfigUser>, plugin: PreparedPlugin | undefined): object {
+function toClientNodeUser(user: Partial<KubeconfigUser>, plugin: PreparedPlugin | undefined): object {
   const { tokenFile, 'auth-provider': provider } = user
   return {
     name: 'user',
@@ -128,13 +132,13 @@ function userOf(user: Partial<KubeconfigUser>, plugin: PreparedPlugin | undefine
   }
 }
 
-/** client-node prefers the file. */
+/** Passes either the inline data or the file. Given both, client-node would use the file, but the data must win. */
 const dataOrFile = (name: 'ca' | 'cert' | 'key', data: string | undefined, file: string | undefined): object =>
   data === undefined ? { [`${name}File`]: file } : { [`${name}Data`]: data }
 
 /**
- * Without the refresh token an expired token is not renewed. An identity provider may accept a refresh token only once, and kubectl's file
- * would keep the used one.
+ * Removes the refresh token, so that client-node does not renew an expired token. An identity provider may accept a refresh token
+ * only once, and kubectl would then be left with a used one.
  */
 function oidcOf({ name, config }: NonNullable<KubeconfigUser['auth-provider']>): object {
   if (name !== 'oidc') throw new Error(`Kubernetes has no auth-provider ${name} any more; use its login plugin (exec)`)
@@ -142,17 +146,18 @@ function oidcOf({ name, config }: NonNullable<KubeconfigUser['auth-provider']>):
   return { name, config: rest }
 }
 
-function mustNotBeNobody({ exec, 'auth-provider': provider }: Partial<KubeconfigUser>): void {
+/** Called when there are no credentials. That is an error if a plugin or an auth-provider should have supplied them. */
+function throwIfLoginExpected({ exec, 'auth-provider': provider }: Partial<KubeconfigUser>): void {
   if (exec !== undefined) throw new Error(`the login plugin ${exec.command} returned neither a token nor a certificate`)
   if (provider !== undefined) throw new Error('the OIDC token has expired; any command of kubectl renews it')
 }
 
 function headersOf({ headers, auth }: RequestOptions, user: Partial<KubeconfigUser>): Credentials['headers'] {
-  const given = new Map(Object.entries(headers ?? {}).map(([name, value]) => [name.toLowerCase(), String(value).trim()]))
-  if (auth) given.set('authorization', `Basic ${Buffer.from(auth).toString('base64')}`)
+  const baseHeaders = new Map(Object.entries(headers ?? {}).map(([name, value]) => [name.toLowerCase(), String(value).trim()]))
+  if (auth) baseHeaders.set('authorization', `Basic ${Buffer.from(auth).toString('base64')}`)
   const extra = Object.entries(user['as-user-extra'] ?? {})
   return {
-    ...Object.fromEntries(given),
+    ...Object.fromEntries(baseHeaders),
     ...(user['as-groups'] === undefined ? {} : { 'impersonate-group': user['as-groups'] }),
     ...(user['as-uid'] === undefined ? {} : { 'impersonate-uid': user['as-uid'] }),
     ...Object.fromEntries(extra.map(([key, values]) => [`impersonate-extra-${encodeURIComponent(key.toLowerCase())}`, values])),

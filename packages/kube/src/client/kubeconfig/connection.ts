@@ -18,7 +18,7 @@ export interface Credentials {
   readonly proxy?: Agent | undefined
 }
 
-/** PEM of the authorities that sign the server's certificate (default: those of Node), of a client certificate and its key. */
+/** The TLS settings of a connection. `ca`, `cert` and `key` are PEM. Without `ca`, Node's default CAs are trusted. */
 export interface Tls {
   readonly ca?: string
   readonly cert?: string
@@ -28,37 +28,38 @@ export interface Tls {
   readonly rejectUnauthorized?: boolean
 }
 
-/** A value that may change. Reading it is cheap; it rejects only if there never was one. */
+/** A cached value that may change, such as a token. `read` rejects only if it has no earlier value to fall back on. */
 export interface Source<T> {
   read(): Promise<T>
-  /** The last value was refused: the next `read` gets a new one. */
+  /** Drops the cached value, as after the server has refused it. The next `read` fetches a new one. */
   forget(): void
 }
 
-const LOOK_AGAIN = 10_000 // ms; tokens and authorities change every hour or less often
+/** Short enough, because tokens and CAs rotate hourly or less often. */
+const CACHE_TTL_MS = 10_000
 
-/** A value that is read again from time to time. If that fails, the last one stays, unless it was forgotten. */
+/** Caches the result of `fetch` for CACHE_TTL_MS. If a later fetch fails, the cached value stays in use. */
 export function rotating<T>(fetch: () => Promise<T>, now: () => number): Source<T> {
-  let last: { readonly value: T; readonly at: number } | undefined
-  let underWay: Promise<T> | undefined
+  let cached: { readonly value: T; readonly at: number } | undefined
+  let pendingFetch: Promise<T> | undefined
   const renew = async (): Promise<T> => {
     try {
-      last = { value: await fetch(), at: now() }
+      cached = { value: await fetch(), at: now() }
     } catch (error) {
-      if (last === undefined) throw error
+      if (cached === undefined) throw error
     } finally {
-      underWay = undefined
+      pendingFetch = undefined
     }
-    return last.value
+    return cached.value
   }
   return {
     async read() {
-      if (last !== undefined && now() - last.at < LOOK_AGAIN) return last.value
-      underWay ??= renew()
-      return underWay
+      if (cached !== undefined && now() - cached.at < CACHE_TTL_MS) return cached.value
+      pendingFetch ??= renew()
+      return pendingFetch
     },
     forget() {
-      last = undefined
+      cached = undefined
     },
   }
 }

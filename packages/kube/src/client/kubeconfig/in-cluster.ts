@@ -2,13 +2,17 @@ import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { type Connection, rotating } from './connection.ts'
 
-const ACCOUNT = '/var/run/secrets/kubernetes.io/serviceaccount'
+const SERVICE_ACCOUNT_DIR = '/var/run/secrets/kubernetes.io/serviceaccount'
 
-/** The API server of the cluster that runs this pod, by its service account; undefined outside of pods. */
-export async function inCluster(env: NodeJS.ProcessEnv, now: () => number, account = ACCOUNT): Promise<Connection | undefined> {
+/** Returns the in-cluster connection, which uses the pod's service account, or undefined outside a pod. */
+export async function inCluster(
+  env: NodeJS.ProcessEnv,
+  now: () => number,
+  accountDir = SERVICE_ACCOUNT_DIR,
+): Promise<Connection | undefined> {
   const { KUBERNETES_SERVICE_HOST: host, KUBERNETES_SERVICE_PORT: port } = env
   if (!host || !port) return undefined
-  const read = (name: string) => readFile(join(account, name), 'utf8')
+  const read = (name: string) => readFile(join(accountDir, name), 'utf8')
   const namespace = await read('namespace').catch(() => '')
   return {
     server: new URL(`https://${host.includes(':') ? `[${host}]` : host}:${port}`),

@@ -4,20 +4,21 @@
  */
 const PAUSES_MS = [0, 2_000, 4_000, 8_000, 16_000]
 const LONGEST_PAUSE_MS = 30_000
-/** A login that has served for so long was a good one. */
-const GOOD_AFTER_MS = 30_000
+/** A login that has worked for this long resets the backoff. */
+const RESET_AFTER_MS = 30_000
 
+/** The backoff between the starts of a login plugin. */
 export class LoginPause {
-  #losses = 0
-  #until = Number.NEGATIVE_INFINITY
+  #failures = 0
+  #pausedUntil = Number.NEGATIVE_INFINITY
 
   isOver(now: number): boolean {
-    return now >= this.#until
+    return now >= this.#pausedUntil
   }
 
   /** A login has failed, or the server has refused its credentials after it had served for `servedMs`. */
   noteLoss(servedMs: number, now: number): void {
-    if (servedMs >= GOOD_AFTER_MS) this.#losses = 0
-    this.#until = now + (PAUSES_MS[this.#losses++] ?? LONGEST_PAUSE_MS)
+    if (servedMs >= RESET_AFTER_MS) this.#failures = 0
+    this.#pausedUntil = now + (PAUSES_MS[this.#failures++] ?? LONGEST_PAUSE_MS)
   }
 }

@@ -1,4 +1,7 @@
-/** A login plugin (`exec`) as kubectl runs it: it gets the request, its messages go to a person, and a person at a terminal can answer. */
+/**
+ * Runs a kubeconfig's `exec` credential plugin as kubectl does: with KUBERNETES_EXEC_INFO, our stderr, and at a terminal our
+ * stdin.
+ */
 import { type ChildProcess, spawn } from 'node:child_process'
 import { readFile } from 'node:fs/promises'
 import { Readable } from 'node:stream'
@@ -6,22 +9,25 @@ import { at, isPlainObject, textAt } from '@clarion/kinds'
 import { codeOf } from '@clarion/program/error-of'
 import type { KubeconfigCluster, LoginPlugin } from './read-kubeconfig.ts'
 
-/** A plugin that may prompt has no limit. One that may not can still send a person to the browser. */
-const LOGIN_WITHIN_MS = { unattended: 30_000, atTerminal: 300_000 }
+/**
+ * The timeouts of a plugin that may not prompt; one that may has none. At a terminal it is long, because the plugin can still
+ * open a browser.
+ */
+const LOGIN_TIMEOUT_MS = { unattended: 30_000, atTerminal: 300_000 }
 
 /** Node starts a batch file only through a shell, which would reinterpret the arguments. */
-const FOR_BATCH_FILES = 'a .cmd or .bat file needs "command: cmd" in the kubeconfig, with /c and its name as the first args'
+const BATCH_FILE_HINT = 'a .cmd or .bat file needs "command: cmd" in the kubeconfig, with /c and its name as the first args'
 
 export interface PreparedPlugin {
   /** `exec` for client-node. */
   readonly exec: object
   /** Starts the plugin; replaces client-node's `spawn`. */
   readonly start: (command: string, args: readonly string[]) => ChildProcess
-  /** Why there are no credentials: a sentence without the plugin's arguments and output, which may be secret. */
+  /** Turns client-node's error into one without the plugin's arguments and output, which may be secret. */
   readonly fault: (error: unknown) => unknown
 }
 
-/** `hasTerminal`: a person can answer. */
+/** Prepares the plugin for client-node to start. `hasTerminal` says whether a person can answer its prompts. */
 export async function preparePlugin(
   plugin: LoginPlugin,
   cluster: KubeconfigCluster,
@@ -30,39 +36,42 @@ export async function preparePlugin(
   platform: NodeJS.Platform = process.platform,
 ): Promise<PreparedPlugin> {
   const { apiVersion, command, args, interactiveMode, installHint } = plugin
-  const named = `the login plugin ${command}`
+  const subject = `the login plugin ${command}`
   const isWindows = platform === 'win32'
-  if (isWindows && /\.(cmd|bat)$/i.test(command)) throw new Error(`${named} cannot be started: ${FOR_BATCH_FILES}`)
-  const isMissing = isWindows ? `is not installed as an .exe (${FOR_BATCH_FILES})` : 'is not installed'
+  if (isWindows && /\.(cmd|bat)$/i.test(command)) throw new Error(`${subject} cannot be started: ${BATCH_FILE_HINT}`)
+  const notInstalledText = isWindows ? `is not installed as an .exe (${BATCH_FILE_HINT})` : 'is not installed'
   const interactive = hasTerminal && interactiveMode !== 'Never'
-  if (interactiveMode === 'Always' && !interactive) throw new Error(`${named} needs a terminal`)
+  if (interactiveMode === 'Always' && !interactive) throw new Error(`${subject} needs a terminal`)
   const spec = { interactive, ...(plugin.provideClusterInfo ? { cluster: await clusterInfo(cluster) } : {}) }
-  const surroundings = {
+  const pluginEnv = {
     ...env,
     ...Object.fromEntries((plugin.env ?? []).map(({ name, value }) => [name, value])),
     KUBERNETES_EXEC_INFO: JSON.stringify({ apiVersion, kind: 'ExecCredential', spec }),
   }
-  const withinMs = hasTerminal ? LOGIN_WITHIN_MS.atTerminal : LOGIN_WITHIN_MS.unattended
+  const timeoutMs = hasTerminal ? LOGIN_TIMEOUT_MS.atTerminal : LOGIN_TIMEOUT_MS.unattended
   let child: ChildProcess | undefined
   return {
     exec: { command, args: args ?? [] },
     start(command, args) {
       child = spawn(command, args, {
-        env: surroundings,
+        env: pluginEnv,
         stdio: [interactive ? 'inherit' : 'ignore', 'pipe', 'inherit'],
-        ...(interactive ? {} : { signal: AbortSignal.timeout(withinMs) }),
+        ...(interactive ? {} : { signal: AbortSignal.timeout(timeoutMs) }),
       })
-      return Object.assign(child, { stderr: Readable.from([]) }) // client-node does not show it
+      // client-node expects a stderr stream but would not show it. So the plugin writes to ours, and client-node gets an empty
+      // one.
+      return Object.assign(child, { stderr: Readable.from([]) })
     },
     fault(error) {
       const code = codeOf(error)
       const isStarted = child?.pid !== undefined
-      if (code === 'ABORT_ERR') return new Error(`${named} did not end within ${withinMs / 1_000} s`)
-      if (child === undefined || (isStarted && code !== undefined)) return error // of a certificate's file, for example
-      if (code === 'ENOENT') return new Error(`${named} ${isMissing}${installHint ? `: ${installHint}` : ''}`)
-      if (!isStarted) return new Error(`${named} cannot be started: ${code}`)
-      if (child.exitCode !== 0) return new Error(`${named} ended with ${child.signalCode ?? `exit code ${child.exitCode}`}`)
-      return new Error(`${named} wrote no ExecCredential`)
+      if (code === 'ABORT_ERR') return new Error(`${subject} did not end within ${timeoutMs / 1_000} s`)
+      // Pass on an error that is not the plugin's, such as a missing certificate file.
+      if (child === undefined || (isStarted && code !== undefined)) return error
+      if (code === 'ENOENT') return new Error(`${subject} ${notInstalledText}${installHint ? `: ${installHint}` : ''}`)
+      if (!isStarted) return new Error(`${subject} cannot be started: ${code}`)
+      if (child.exitCode !== 0) return new Error(`${subject} ended with ${child.signalCode ?? `exit code ${child.exitCode}`}`)
+      return new Error(`${subject} wrote no ExecCredential`)
     },
   }
 }

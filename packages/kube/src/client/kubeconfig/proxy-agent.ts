@@ -7,7 +7,7 @@ import { tlsOptionsInTunnel } from '../tls-options.ts'
 import type { Tls } from './connection.ts'
 
 interface ProxyAgent extends Agent {
-  /** They are for the connection to the server, and override the options of a request. */
+  /** The options for the connection to the API server. They override those of a request. */
   options?: ConnectionOptions
   /** hpagent connects to the proxy with these. */
   proxyRequestOptions?: RequestOptions & ConnectionOptions
@@ -20,17 +20,18 @@ interface ProxyAgent extends Agent {
 /** Makes the agent connect as kubectl does. */
 export function adjustProxyAgent(agent: ProxyAgent, proxyUrl: string, server: URL, tls: Tls): Agent {
   agent.keepAlive = true
-  keepQuickTunnels(agent)
+  tolerateEarlyHandshake(agent)
   agent.options = { ...agent.options, ...tlsOptionsInTunnel(server, tls) }
-  const toProxy = agent.proxyRequestOptions
-  if (toProxy === undefined) {
+  const httpProxyOptions = agent.proxyRequestOptions
+  // An agent without these options is for a SOCKS proxy.
+  if (httpProxyOptions === undefined) {
     agent.socketOptions = { lookup: sharedLookup }
     return agent
   }
   agent.options.host = server.hostname // CONNECT needs an IPv6 address in its brackets.
-  toProxy.lookup = sharedLookup
+  httpProxyOptions.lookup = sharedLookup
   if (proxyUrl.startsWith('https:') && tls.ca !== undefined)
-    toProxy.secureContext ??= createSecureContext({ ca: [...getCACertificates(), tls.ca], allowPartialTrustChain: true })
+    httpProxyOptions.secureContext ??= createSecureContext({ ca: [...getCACertificates(), tls.ca], allowPartialTrustChain: true })
   return agent
 }
 
@@ -39,7 +40,7 @@ export function adjustProxyAgent(agent: ProxyAgent, proxyUrl: string, server: UR
  * answer. On a new tunnel they are the server's handshake, which a busy machine often gets that early. So the check begins after the
  * handshake, as it does without a proxy.
  */
-function keepQuickTunnels(agent: ProxyAgent): void {
+function tolerateEarlyHandshake(agent: ProxyAgent): void {
   const { createSocket }: ProxyAgent = Object.getPrototypeOf(agent)
   agent.createSocket = (request, options, done) =>
     createSocket?.call(agent, request, options, (error, socket) => {

@@ -1,13 +1,13 @@
 /**
- * Reads kubeconfig files as kubectl does. The first of several files that has an entry counts, and only the entries of the context are
- * checked. Paths are relative to their file; data comes before a file, and a token's file before a token.
+ * Reads kubeconfig files as kubectl does. If several files define an entry, the first wins. Only the entries that the chosen
+ * context uses are validated. A relative path is resolved against the folder of the file that has it.
  */
 import { basename, resolve } from 'node:path'
 import { at, base64, isPlainObject, parseAs, parseYaml, stringMap, textAt } from '@clarion/kinds'
 import { StartRefused } from '@clarion/program/error-of'
 import * as z from 'zod'
 
-const cluster = z.object({
+const clusterSchema = z.object({
   server: z.string().regex(/^https?:\/\/[^/]/, 'is not an http or https URL'),
   'certificate-authority': z.string().optional(),
   'certificate-authority-data': base64.optional(),
@@ -20,7 +20,7 @@ const cluster = z.object({
   extensions: z.array(z.unknown()).optional(),
 })
 
-const exec = z.object({
+const execSchema = z.object({
   apiVersion: z.string(),
   command: z.string(),
   args: z.array(z.string()).nullish(),
@@ -30,7 +30,7 @@ const exec = z.object({
   provideClusterInfo: z.boolean().default(false),
 })
 
-const user = z.object({
+const userSchema = z.object({
   token: z.string().optional(),
   tokenFile: z.string().optional(),
   'client-certificate': z.string().optional(),
@@ -44,14 +44,14 @@ const user = z.object({
   'as-groups': z.array(z.string()).optional(),
   'as-user-extra': z.record(z.string(), z.array(z.string())).optional(),
   'auth-provider': z.object({ name: z.string(), config: stringMap.default({}) }).optional(),
-  exec: exec.optional(),
+  exec: execSchema.optional(),
 })
 
-const context = z.object({ cluster: z.string(), user: z.string().optional(), namespace: z.string().optional() })
+const contextSchema = z.object({ cluster: z.string(), user: z.string().optional(), namespace: z.string().optional() })
 
-export type KubeconfigCluster = z.output<typeof cluster>
-export type KubeconfigUser = z.output<typeof user>
-export type LoginPlugin = z.output<typeof exec>
+export type KubeconfigCluster = z.output<typeof clusterSchema>
+export type KubeconfigUser = z.output<typeof userSchema>
+export type LoginPlugin = z.output<typeof execSchema>
 
 /** One context with its cluster and user; its paths are absolute. */
 export interface KubeconfigContext {
@@ -67,42 +67,43 @@ export interface KubeconfigFile {
   readonly text: string
 }
 
-/** The context of that name, else the current one. Throws a sentence that names the file and the fault, never its contents. */
-export function readKubeconfig(files: readonly KubeconfigFile[], wanted: string | undefined): KubeconfigContext {
-  const all = files.map((file) => ({ ...file, config: configOf(file) }))
-  const where = files.map(({ path }) => path).join(', ')
-  const name = wanted ?? all.map(({ config }) => textAt(config, 'current-context')).find(Boolean)
-  if (name === undefined) throw new StartRefused(`${where} has no current-context`)
+/** Returns the named context, or else the current one. Its errors name the file and the fault, but quote no credentials. */
+export function readKubeconfig(files: readonly KubeconfigFile[], contextName: string | undefined): KubeconfigContext {
+  const parsedFiles = files.map((file) => ({ ...file, config: parseFile(file) }))
+  const fileNames = files.map(({ path }) => path).join(', ')
+  const name = contextName ?? parsedFiles.map(({ config }) => textAt(config, 'current-context')).find(Boolean)
+  if (name === undefined) throw new StartRefused(`${fileNames} has no current-context`)
 
-  const find = <S extends z.ZodType>(kind: 'context' | 'cluster' | 'user', key: string, schema: S) => {
-    for (const { config, path, folder } of all) {
+  const findEntry = <S extends z.ZodType>(kind: 'context' | 'cluster' | 'user', key: string, schema: S) => {
+    for (const { config, path, folder } of parsedFiles) {
       const list = at(config, `${kind}s`)
       const entry = Array.isArray(list) ? list.find((item: unknown) => textAt(item, 'name') === key) : undefined
       if (entry === undefined) continue
-      const read = parseAs(schema, whatIsSet(at(entry, kind)))
-      if ('invalid' in read) throw new StartRefused(`${path}: ${kind} ${JSON.stringify(key)}: ${read.invalid}`)
-      return { entry: read.object, folder }
+      const parsed = parseAs(schema, withoutEmptyFields(at(entry, kind)))
+      if ('invalid' in parsed) throw new StartRefused(`${path}: ${kind} ${JSON.stringify(key)}: ${parsed.invalid}`)
+      return { entry: parsed.object, folder }
     }
-    throw new StartRefused(`${where} has no ${kind} ${JSON.stringify(key)}`)
+    throw new StartRefused(`${fileNames} has no ${kind} ${JSON.stringify(key)}`)
   }
-  const { entry: chosen } = find('context', name, context)
-  const home = find('cluster', chosen.cluster, cluster)
-  const who = chosen.user === undefined ? { entry: user.parse({}), folder: '' } : find('user', chosen.user, user)
+  const { entry: context } = findEntry('context', name, contextSchema)
+  const cluster = findEntry('cluster', context.cluster, clusterSchema)
+  const user =
+    context.user === undefined ? { entry: userSchema.parse({}), folder: '' } : findEntry('user', context.user, userSchema)
   return {
     name,
-    cluster: { ...home.entry, 'certificate-authority': absolute(home.entry['certificate-authority'], home.folder) },
+    cluster: { ...cluster.entry, 'certificate-authority': absolute(cluster.entry['certificate-authority'], cluster.folder) },
     user: {
-      ...who.entry,
-      tokenFile: absolute(who.entry.tokenFile, who.folder),
-      'client-certificate': absolute(who.entry['client-certificate'], who.folder),
-      'client-key': absolute(who.entry['client-key'], who.folder),
-      exec: pluginIn(who.folder, who.entry.exec),
+      ...user.entry,
+      tokenFile: absolute(user.entry.tokenFile, user.folder),
+      'client-certificate': absolute(user.entry['client-certificate'], user.folder),
+      'client-key': absolute(user.entry['client-key'], user.folder),
+      exec: resolvePluginPath(user.folder, user.entry.exec),
     },
-    namespace: chosen.namespace,
+    namespace: context.namespace,
   }
 }
 
-function configOf({ path, text }: KubeconfigFile): unknown {
+function parseFile({ path, text }: KubeconfigFile): unknown {
   const parsed = parseYaml(text)
   if ('problems' in parsed)
     throw new StartRefused(`${path}:${parsed.problems[0]?.line}: is not YAML: ${parsed.problems[0]?.message}`)
@@ -112,8 +113,8 @@ function configOf({ path, text }: KubeconfigFile): unknown {
   return value
 }
 
-/** For Go, null and an empty text are missing values. */
-function whatIsSet(entry: unknown): unknown {
+/** Drops fields that are null or an empty string, which kubectl treats as unset. */
+function withoutEmptyFields(entry: unknown): unknown {
   return isPlainObject(entry)
     ? Object.fromEntries(Object.entries(entry).filter(([, value]) => value !== null && value !== ''))
     : (entry ?? {})
@@ -123,7 +124,7 @@ const absolute = (path: string | undefined, folder: string): string | undefined 
   path === undefined ? undefined : resolve(folder, path)
 
 /** A command without a folder is searched on the PATH. */
-function pluginIn(folder: string, plugin: LoginPlugin | undefined): LoginPlugin | undefined {
+function resolvePluginPath(folder: string, plugin: LoginPlugin | undefined): LoginPlugin | undefined {
   const isPath = plugin !== undefined && basename(plugin.command) !== plugin.command
   return isPath ? { ...plugin, command: resolve(folder, plugin.command) } : plugin
 }
