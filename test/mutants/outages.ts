@@ -28,7 +28,7 @@ export const OUTAGE_MUTANTS: readonly Mutant[] = [
   {
     name: 'a speaker believes in a status whose deletion had no answer',
     file: 'packages/kube/src/write/service-statuses.ts',
-    find: '    else known.status = undefined //',
+    find: '    else written.status = undefined //',
     replace: '    //',
     tests,
   },

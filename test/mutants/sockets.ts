@@ -19,7 +19,7 @@ export const SOCKET_MUTANTS: readonly Mutant[] = [
   {
     name: 'a read fails because the server closed the idle connection',
     file: 'packages/kube/src/client/http1.ts',
-    find: "asked.reusedSocket && http.method === 'GET'",
+    find: "outgoing.reusedSocket && http.method === 'GET'",
     replace: 'false',
     tests: ['packages/kube/src/client/client'],
   },
@@ -40,8 +40,8 @@ export const SOCKET_MUTANTS: readonly Mutant[] = [
   {
     name: 'a broken server keeps its connections',
     file: 'packages/kube/src/client/http1.ts',
-    find: 'asked.shouldKeepAlive = false',
-    replace: 'asked.shouldKeepAlive = true',
+    find: 'outgoing.shouldKeepAlive = false',
+    replace: 'outgoing.shouldKeepAlive = true',
     tests: ['packages/kube/src/client/client'],
   },
   {

@@ -117,8 +117,8 @@ test.each<Effect>([
   let leads = true
   const sent: string[] = []
   const client = {
-    async request({ method, path, lastLook }: ApiRequest) {
-      const refusal = lastLook?.()
+    async request({ method, path, checkBeforeSend }: ApiRequest) {
+      const refusal = checkBeforeSend?.()
       if (refusal !== undefined) return noAnswer('MayNotWrite', refusal)
       sent.push(`${method} ${path}`)
       return noAnswer('Unreachable', 'away')

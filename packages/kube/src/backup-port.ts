@@ -69,44 +69,48 @@ export function savedKindOf(object: unknown): SavedKind | undefined {
   return SAVED_KINDS.find((kind) => kind === at(object, 'kind') && KINDS[kind].apiVersion === at(object, 'apiVersion'))
 }
 
-/** Returns undefined for a claim that was being released. */
-export function asSaved(kind: SavedKind, found: PlainObject): Saved | { readonly invalid: string } | undefined {
-  const written = withoutRestoreNotes(found)
-  const name = textAt(written, 'metadata', 'name')
+type SavedOrInvalid = Saved | { readonly invalid: string }
+
+/** Converts an object to the form that a backup stores. Returns undefined for a claim that is being released. */
+export function asSaved(kind: SavedKind, original: PlainObject): SavedOrInvalid | undefined {
+  const source = withoutRestoreNotes(original)
+  const name = textAt(source, 'metadata', 'name')
   if (name === undefined) return { invalid: `a ${kind} has no name` }
-  const { metadata, status: _, ...content } = written
+  const { metadata, status: _, ...content } = source
   const { labels, annotations } = isPlainObject(metadata) ? metadata : {}
-  const kept = { name, ...(labels && { labels }), ...(annotations && { annotations }) }
-  const object = { apiVersion: KINDS[kind].apiVersion, kind, metadata: kept, ...content }
-  const withCopy = (copy: string) => mergePatch(object, { metadata: { annotations: { [BACKUP]: copy } } })
-  if (kind === 'AddressReservation') {
-    const read = KINDS[kind].read(written)
-    if ('invalid' in read) return { invalid: `${kind} ${name}: ${read.invalid}` }
-    const { view } = read
-    if (view.netbox === undefined)
-      return {
-        kind,
-        name,
-        object: view.chosen.length === 0 ? object : withCopy(choiceBackup(view, view.chosen)),
-        reservation: view,
-      }
-    // The passes were those of the former cluster, which may have used its spares since.
-    const { pool, closed, foreign, blocked } = view.netbox
-    const netbox = { pool, closed, kept: view.netbox.kept, foreign, blocked, conflictCount: 0, conflicts: [] }
-    const reset = mergePatch(object, { metadata: { annotations: { [NETBOX_REPORT]: netBoxReportText(netbox) } } })
-    return { kind, name, object: reset, reservation: { ...view, netbox } }
+  const savedMetadata = { name, ...(labels && { labels }), ...(annotations && { annotations }) }
+  const object = { apiVersion: KINDS[kind].apiVersion, kind, metadata: savedMetadata, ...content }
+  const saved = { kind, name, object }
+  if (kind === 'AddressReservation') return withReservationState(saved, source)
+  if (kind === 'AddressClaim') return withClaimState(saved, source)
+  return saved
+}
+
+function withReservationState(saved: Saved, source: PlainObject): SavedOrInvalid {
+  const parsed = KINDS.AddressReservation.read(source)
+  if ('invalid' in parsed) return { invalid: `${saved.kind} ${saved.name}: ${parsed.invalid}` }
+  const reservation = parsed.view
+  if (reservation.netbox !== undefined) {
+    // The record of the last NetBox sync is dropped, because the old cluster may have used its spare IPs since then.
+    const { pool, closed, kept, foreign, blocked } = reservation.netbox
+    const netbox = { pool, closed, kept, foreign, blocked, conflictCount: 0, conflicts: [] }
+    return { ...withAnnotation(saved, NETBOX_REPORT, netBoxReportText(netbox)), reservation: { ...reservation, netbox } }
   }
-  if (kind !== 'AddressClaim') return { kind, name, object }
-  const read = KINDS[kind].read(written)
-  if ('invalid' in read) return { invalid: `${kind} ${name}: ${read.invalid}` }
-  const { view: claim } = read
+  if (reservation.chosen.length === 0) return { ...saved, reservation }
+  return { ...withAnnotation(saved, BACKUP, choiceBackup(reservation, reservation.chosen)), reservation }
+}
+
+function withClaimState(saved: Saved, source: PlainObject): SavedOrInvalid | undefined {
+  const parsed = KINDS.AddressClaim.read(source)
+  if ('invalid' in parsed) return { invalid: `${saved.kind} ${saved.name}: ${parsed.invalid}` }
+  const claim = parsed.view
   if (claim.phase === 'Releasing') return undefined
-  return {
-    kind,
-    name,
-    object: claim.cooldown === undefined ? object : withCopy(JSON.stringify(cooldownStatus(claim.cooldown))),
-    claim,
-  }
+  if (claim.cooldown === undefined) return { ...saved, claim }
+  return { ...withAnnotation(saved, BACKUP, JSON.stringify(cooldownStatus(claim.cooldown))), claim }
+}
+
+function withAnnotation(saved: Saved, name: string, value: string): Saved {
+  return { ...saved, object: mergePatch(saved.object, annotationPatch({ [name]: value })) }
 }
 
 function withoutRestoreNotes(object: PlainObject): PlainObject {

@@ -66,17 +66,27 @@ const MAX_WARNING_LENGTH = 256
 const MAX_WARNINGS = 16
 
 export function admissionAnswer(uid: string, { refused, warnings }: AdmissionVerdict): PlainObject {
+  const status = refused && {
+    code: refused.code,
+    reason: refused.code === 403 ? 'Forbidden' : 'InternalError',
+    message: refused.message,
+  }
+  const response = {
+    uid,
+    allowed: refused === undefined,
+    ...(status && { status }),
+    ...(warnings.length > 0 && { warnings: truncateWarnings(warnings) }),
+  }
+  return { apiVersion: API_VERSION, kind: 'AdmissionReview', response }
+}
+
+function truncateWarnings(warnings: readonly string[]): readonly string[] {
   const shownCount = warnings.length > MAX_WARNINGS ? MAX_WARNINGS - 1 : warnings.length
   const lines = warnings
     .slice(0, shownCount)
     .map((line) => (line.length > MAX_WARNING_LENGTH ? `${line.slice(0, MAX_WARNING_LENGTH - 1)}…` : line))
   if (shownCount < warnings.length) lines.push(`and ${warnings.length - shownCount} more`)
-  const status =
-    refused === undefined
-      ? {}
-      : { status: { code: refused.code, reason: refused.code === 403 ? 'Forbidden' : 'InternalError', message: refused.message } }
-  const response = { uid, allowed: refused === undefined, ...status, ...(lines.length === 0 ? {} : { warnings: lines }) }
-  return { apiVersion: API_VERSION, kind: 'AdmissionReview', response }
+  return lines
 }
 
 /** A ConversionReview has the same fields in both versions. MetalLB's CRD asks for v1beta1. */

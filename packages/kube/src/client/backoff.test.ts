@@ -1,12 +1,12 @@
 import { describe, expect, test } from '@jest/globals'
 import fc from 'fast-check'
-import { retryAfter, SELDOM, SOON, waitAfter } from './backoff.ts'
+import { backoffMs, FAST_BACKOFF, retryAfter, SLOW_BACKOFF } from './backoff.ts'
 
 describe('waiting', () => {
   test('the limit doubles and ends', () => {
-    const waits = [1, 2, 3, 4, 20, 2_000].map((failures) => waitAfter(failures, SOON, () => 1))
+    const waits = [1, 2, 3, 4, 20, 2_000].map((failures) => backoffMs(failures, FAST_BACKOFF, () => 1))
     expect(waits).toEqual([100, 200, 400, 800, 10_000, 10_000])
-    expect(waitAfter(1, SELDOM, () => 1)).toBe(1_000)
+    expect(backoffMs(1, SLOW_BACKOFF, () => 1)).toBe(1_000)
   })
 
   test('is spread over all of the limit, and never less than the server wants', () => {
@@ -16,13 +16,13 @@ describe('waiting', () => {
         fc.double({ min: 0, max: 1, noNaN: true }),
         fc.nat(120_000),
         (n, dice, asked) => {
-          const wait = waitAfter(n, SOON, () => dice, asked)
+          const wait = backoffMs(n, FAST_BACKOFF, () => dice, asked)
           expect(wait).toBeGreaterThanOrEqual(Math.min(asked, 60_000))
-          expect(wait).toBeLessThanOrEqual(60_000 + SOON.longest)
+          expect(wait).toBeLessThanOrEqual(60_000 + FAST_BACKOFF.longest)
         },
       ),
     )
-    expect(waitAfter(5, SOON, () => 0)).toBe(0)
+    expect(backoffMs(5, FAST_BACKOFF, () => 0)).toBe(0)
   })
 
   test('Retry-After is seconds or a date', () => {

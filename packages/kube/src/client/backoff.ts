@@ -4,7 +4,7 @@ import type { Clock } from '@clarion/program/clock'
  * An exponential backoff with full jitter: each wait is a random time up to a limit that doubles. The jitter keeps the clients of
  * one server from retrying at the same moment.
  */
-export interface Spacing {
+export interface Backoff {
   /** The limit of the first wait, in milliseconds. */
   readonly first: number
   /** The limit stops doubling at this many milliseconds. */
@@ -12,16 +12,16 @@ export interface Spacing {
 }
 
 /** The backoff for transient failures. */
-export const SOON: Spacing = { first: 100, longest: 10_000 }
+export const FAST_BACKOFF: Backoff = { first: 100, longest: 10_000 }
 
 /** The backoff for failures that last until somebody acts, such as a missing permission or CRD. */
-export const SELDOM: Spacing = { first: 1_000, longest: 30_000 }
+export const SLOW_BACKOFF: Backoff = { first: 1_000, longest: 30_000 }
 
 const MAX_RETRY_AFTER_MS = 60_000
 
 /** Returns the milliseconds to wait after this many failures in a row. The backoff is added to the server's Retry-After. */
-export function waitAfter(failures: number, spacing: Spacing, random: () => number, retryAfterMs = 0): number {
-  const limit = Math.min(spacing.longest, spacing.first * 2 ** Math.min(failures - 1, 30))
+export function backoffMs(failures: number, backoff: Backoff, random: () => number, retryAfterMs = 0): number {
+  const limit = Math.min(backoff.longest, backoff.first * 2 ** Math.min(failures - 1, 30))
   return Math.min(retryAfterMs, MAX_RETRY_AFTER_MS) + random() * limit
 }
 

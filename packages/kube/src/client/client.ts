@@ -1,13 +1,13 @@
 import type { PlainObject } from '@clarion/kinds'
 import type { Clock } from '@clarion/program/clock'
-import { pause, type Spacing, waitAfter } from './backoff.ts'
+import { type Backoff, backoffMs, pause } from './backoff.ts'
 import type { ApiFailure } from './failure.ts'
 import { parseAnswer, toJson } from './json.ts'
 import type { HttpRequest } from './link.ts'
 import { type AnswerEnd, readLines, readText } from './reading.ts'
 import { ApiTransport, type Dialling, type TransportOptions } from './transport.ts'
 import type { Priority } from './window.ts'
-import { afterAnswer, FIRST_WINDOW, Slots } from './window.ts'
+import { FIRST_WINDOW, resizeWindow, Slots } from './window.ts'
 
 /** The API server is told a write's timeout too, so that it does not apply the write long after we have given up. */
 const WRITE_TIMEOUT_MS = 10_000
@@ -20,7 +20,7 @@ const MAX_READ_RETRIES = 2
 const CLOCK_TOLERANCE_MS = 3_000
 /** With `waitsIfBusy`, requests are retried for this long after a 429. All requests of the client share this time. */
 const MAX_BUSY_MS = 30_000
-const BUSY_BACKOFF: Spacing = { first: 500, longest: 4_000 }
+const BUSY_BACKOFF: Backoff = { first: 500, longest: 4_000 }
 
 export interface ClientOptions extends TransportOptions {
   /** Retry a request after a 429. The controller and the speakers do not need this, because they reconcile again. */
@@ -37,7 +37,7 @@ export interface ApiRequest {
   /** The Accept header of a GET, to ask for another form than whole objects, such as metadata only. */
   readonly accept?: string | undefined
   /** Called just before the request is sent. If it returns a message, the request fails with `MayNotWrite` instead. */
-  readonly lastLook?: (() => string | undefined) | undefined
+  readonly checkBeforeSend?: (() => string | undefined) | undefined
   /** Returns the timeout in milliseconds, when the request leaves the queue. A write gets at most WRITE_TIMEOUT_MS. */
   readonly within?: (() => number) | undefined
   /** The priority of a write in the queue. Reads ignore it. */
@@ -137,7 +137,7 @@ export class ApiClient {
     for (let tries = 1; !answer.ok && answer.status === 429 && !this.#closing.signal.aborted; tries++) {
       this.#busySince ??= this.#clock.now()
       const until = Math.min(requestDeadline, this.#busySince + MAX_BUSY_MS)
-      const ms = waitAfter(tries, BUSY_BACKOFF, Math.random, answer.retryAfter)
+      const ms = backoffMs(tries, BUSY_BACKOFF, Math.random, answer.retryAfter)
       if (this.#clock.now() + ms > until) return { ...answer, message: `the server stays too busy (${answer.message})` }
       await pause(ms, this.#clock, this.#closing.signal)
       answer = await this.#enqueue(request)
@@ -191,7 +191,7 @@ export class ApiClient {
       await pause(this.#writesPausedUntil - this.#clock.now(), this.#clock, this.#closing.signal)
     const answer = await this.#sendAuthenticated(request)
     const pushedBack = !answer.ok && (answer.status === 429 || answer.status === 503)
-    if (answer.ok || pushedBack) this.#window = afterAnswer(this.#window, { underWay: this.#writes.busy, pushedBack })
+    if (answer.ok || pushedBack) this.#window = resizeWindow(this.#window, { inFlight: this.#writes.busy, pushedBack })
     if (!answer.ok && answer.retryAfter !== undefined) {
       this.#writesPausedUntil = Math.max(
         this.#writesPausedUntil,
@@ -252,7 +252,7 @@ function timeoutMsOf({ method, within }: ApiRequest): number | undefined {
 }
 
 function toHttpRequest(
-  { method, path, body, patch, accept, lastLook }: ApiRequest,
+  { method, path, body, patch, accept, checkBeforeSend }: ApiRequest,
   timeoutMs: number | undefined,
   signal: AbortSignal,
 ): HttpRequest {
@@ -265,6 +265,6 @@ function toHttpRequest(
     body: body === undefined ? undefined : toJson(body),
     silence: IDLE_TIMEOUT_MS,
     signal,
-    lastLook,
+    checkBeforeSend,
   }
 }

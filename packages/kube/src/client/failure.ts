@@ -53,6 +53,11 @@ export function refusalOf({ status, reason, fields }: ApiFailure): EffectRefusal
   return 'Invalid'
 }
 
+/** Tells a failure from a value, in the result of a function that returns an Outcome only if it fails. */
+export function isFailure(result: object): result is Outcome {
+  return 'done' in result
+}
+
 export function outcomeOf(failure: ApiFailure): Outcome {
   return { done: false, why: refusalOf(failure), message: failure.message }
 }

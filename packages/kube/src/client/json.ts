@@ -28,11 +28,10 @@ const LONG_NUMBER = /\d\d\d\d\d\d\d\d\d{8}(?<=(?:^|[[,]|"\s*:)\s*-?\d{16})/
 /** Reads JSON; whole numbers that do not fit into a number become bigint. Throws SyntaxError. */
 export function fromJson(text: string): unknown {
   if (!LONG_NUMBER.test(text)) return JSON.parse(text) // a reviver costs ten times as much and is rarely needed
-  return JSON.parse(text, (_, value, { source }) =>
-    typeof value === 'number' && !Number.isSafeInteger(value) && source !== undefined && /^-?\d+$/.test(source)
-      ? BigInt(source)
-      : value,
-  )
+  return JSON.parse(text, (_, value, { source = '' }) => {
+    const isLargeInteger = typeof value === 'number' && !Number.isSafeInteger(value) && /^-?\d+$/.test(source)
+    return isLargeInteger ? BigInt(source) : value
+  })
 }
 
 export function parseAnswer(text: string): { readonly ok: true; readonly body: unknown } | ApiFailure {

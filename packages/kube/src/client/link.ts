@@ -18,7 +18,7 @@ export interface HttpRequest {
   /** Aborts the request. If it was already sent, the server may still apply it. */
   readonly signal: AbortSignal
   /** Called just before the request is sent. If it returns a message, the request is not sent. */
-  readonly lastLook?: (() => string | undefined) | undefined
+  readonly checkBeforeSend?: (() => string | undefined) | undefined
 }
 
 /** A response whose headers have arrived. The caller reads the body. */

@@ -1,9 +1,9 @@
 import { describe, expect, test } from '@jest/globals'
 import fc from 'fast-check'
-import { type Answered, afterAnswer, FIRST_WINDOW, MAX_IN_FLIGHT, Slots, type Window } from './window.ts'
+import { type Answered, FIRST_WINDOW, MAX_IN_FLIGHT, resizeWindow, Slots, type Window } from './window.ts'
 
-const well = (window: Window): Window => afterAnswer(window, { underWay: window.size, pushedBack: false })
-const refused = (window: Window): Window => afterAnswer(window, { underWay: window.size, pushedBack: true })
+const well = (window: Window): Window => resizeWindow(window, { inFlight: window.size, pushedBack: false })
+const refused = (window: Window): Window => resizeWindow(window, { inFlight: window.size, pushedBack: true })
 const times = (count: number, step: (window: Window) => Window, from: Window): Window =>
   Array.from({ length: count }).reduce<Window>(step, from)
 
@@ -18,26 +18,26 @@ describe('the window', () => {
   })
 
   test('a successful round widens it by one, an incomplete round does not', () => {
-    const narrow = { size: 4, heard: 0 }
+    const narrow = { size: 4, successes: 0 }
     expect(times(3, well, narrow).size).toBe(4)
-    expect(times(4, well, narrow)).toEqual({ size: 5, heard: 0 })
-    expect(times(4 + 5, well, narrow)).toEqual({ size: 6, heard: 0 })
+    expect(times(4, well, narrow)).toEqual({ size: 5, successes: 0 })
+    expect(times(4 + 5, well, narrow)).toEqual({ size: 6, successes: 0 })
   })
 
   test('a refusal begins a new round', () => {
-    expect(refused(times(7, well, { size: 8, heard: 0 }))).toEqual({ size: 4, heard: 0 })
+    expect(refused(times(7, well, { size: 8, successes: 0 }))).toEqual({ size: 4, successes: 0 })
   })
 
   test('few writes do not widen it', () => {
-    const narrow = { size: 4, heard: 0 }
-    expect(times(100, (window) => afterAnswer(window, { underWay: 3, pushedBack: false }), narrow)).toEqual(narrow)
+    const narrow = { size: 4, successes: 0 }
+    expect(times(100, (window) => resizeWindow(window, { inFlight: 3, pushedBack: false }), narrow)).toEqual(narrow)
   })
 
   test('stays within its bounds after any answers', () => {
-    const answer: fc.Arbitrary<Answered> = fc.record({ underWay: fc.nat(40), pushedBack: fc.boolean() })
+    const answer: fc.Arbitrary<Answered> = fc.record({ inFlight: fc.nat(40), pushedBack: fc.boolean() })
     fc.assert(
       fc.property(fc.array(answer, { maxLength: 400 }), (answers) => {
-        const { size } = answers.reduce(afterAnswer, FIRST_WINDOW)
+        const { size } = answers.reduce(resizeWindow, FIRST_WINDOW)
         expect(Number.isInteger(size) && size >= 2 && size <= MAX_IN_FLIGHT).toBe(true)
       }),
     )

@@ -8,12 +8,12 @@
 export interface Window {
   readonly size: number
   /** Successful answers of this round. A round has as many answers as writes are allowed in parallel. */
-  readonly heard: number
+  readonly successes: number
 }
 
 export interface Answered {
   /** How many writes were in flight when the response came, including its own. */
-  readonly underWay: number
+  readonly inFlight: number
   /** The response was a 429 or a 503. */
   readonly pushedBack: boolean
 }
@@ -26,12 +26,12 @@ export const MAX_IN_FLIGHT = 24
  */
 const LOW_PRIORITY_SLOTS = 3
 
-export const FIRST_WINDOW: Window = { size: MAX_IN_FLIGHT, heard: 0 }
+export const FIRST_WINDOW: Window = { size: MAX_IN_FLIGHT, successes: 0 }
 
-export function afterAnswer({ size, heard }: Window, { underWay, pushedBack }: Answered): Window {
-  if (pushedBack) return { size: Math.max(MIN_WINDOW_SIZE, size >> 1), heard: 0 }
-  if (underWay < size) return { size, heard } // there was room left: the answer does not show that more would work
-  return heard + 1 < size ? { size, heard: heard + 1 } : { size: Math.min(MAX_IN_FLIGHT, size + 1), heard: 0 }
+export function resizeWindow({ size, successes }: Window, { inFlight, pushedBack }: Answered): Window {
+  if (pushedBack) return { size: Math.max(MIN_WINDOW_SIZE, size >> 1), successes: 0 }
+  if (inFlight < size) return { size, successes } // there was room left: the answer does not show that more would work
+  return successes + 1 < size ? { size, successes: successes + 1 } : { size: Math.min(MAX_IN_FLIGHT, size + 1), successes: 0 }
 }
 
 /**

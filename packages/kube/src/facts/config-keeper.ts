@@ -54,7 +54,8 @@ export function createConfigKeeper(cluster: Cluster, clock: Clock, onDue: () => 
     },
     look(changes) {
       const matters = ({ kind }: Change) => kind === 'config' || kind === 'health' || (kind === 'service' && keepsObjects(kept))
-      return changes?.some(matters) !== false && reevaluate()
+      if (changes !== undefined && !changes.some(matters)) return false
+      return reevaluate()
     },
     stop: () => cancelTimer(),
   }

@@ -41,7 +41,7 @@ export async function followApi(
     relist: () => reflectors.get('EndpointSlice')?.relist(),
   })
   const newService = (key: string) => {
-    if (reflectors.has('EndpointSlice') && unread.get('EndpointSlice')?.why !== 'Forbidden') sliceLookUps.look(key)
+    if (reflectors.has('EndpointSlice') && unread.get('EndpointSlice')?.why !== 'Forbidden') sliceLookUps.enqueue(key)
   }
   const facts: ApiFacts = new ApiFacts({ namespace, backsUpServices, changed, emptied() {}, newService, lookUp: undefined })
 
@@ -145,9 +145,13 @@ function relistIfWatchFails(
       }
       const startedAt = clock.now()
       const end = await client.watch({ ...request, opened, line })
-      if (end.ok) renewDeadline()
-      else if (!request.signal.aborted && clock.now() - startedAt >= TIMING.silence) return answered(410, undefined, undefined)
-      if (end.ok || end.status !== 403) return end
+      if (end.ok) {
+        renewDeadline()
+        return end
+      }
+      const isDead = !request.signal.aborted && clock.now() - startedAt >= TIMING.silence
+      if (isDead) return answered(410, undefined, undefined)
+      if (end.status !== 403) return end
       setPolled(true)
       await pause(POLL_INTERVAL_MS, clock, request.signal)
       return answered(410, undefined, undefined)

@@ -3,19 +3,19 @@ import { virtualClock } from 'memberlist-ts'
 import type { ApiAnswer, ApiRequest } from '../client/client.ts'
 import { answered } from '../client/failure.ts'
 import { ApiFacts } from './api-facts.ts'
-import { LookUps, SliceLookUps } from './look-ups.ts'
+import { ServiceLookUps, SliceLookUps } from './look-ups.ts'
 
 test('a Service is gone when the API server says so, not when a proxy without a server behind it does', async () => {
   const clock = virtualClock()
   const answers: ApiAnswer[] = [answered(404, undefined, undefined), answered(404, { reason: 'NotFound' }, undefined)]
   const dropped: string[] = []
-  const lookUps = new LookUps({
+  const lookUps = new ServiceLookUps({
     client: { request: async () => answers.shift() ?? answered(500, undefined, undefined) },
-    store: () => ({ put() {}, drop: (key) => void dropped.push(key), version: () => '7', duringLookUp: (look) => look() }),
+    store: () => ({ put() {}, drop: (key) => void dropped.push(key), version: () => '7', duringLookUp: (task) => task() }),
     clock,
     random: () => 1,
   })
-  lookUps.look('web/a')
+  lookUps.enqueue('web/a')
   await clock.pass(0)
   expect([answers.length, dropped]).toEqual([1, []])
   await clock.pass(1_000)
@@ -24,7 +24,7 @@ test('a Service is gone when the API server says so, not when a proxy without a 
 
 test('a deleted Service is gone although the answer to an older write comes during its look-up', async () => {
   const { facts, store, lookUps } = services(() => answered(404, { reason: 'NotFound' }, undefined))
-  lookUps.look('shop/a')
+  lookUps.enqueue('shop/a')
   store.put(service('a', 'LoadBalancer', 2))
   await lookUps.done()
   expect([...facts.services.keys()]).toEqual(['shop/b'])
@@ -38,7 +38,7 @@ function services(answer: (name: string) => ApiAnswer) {
     emptied() {},
     newService() {},
     lookUp(key) {
-      lookUps.look(key)
+      lookUps.enqueue(key)
       return true
     },
   })
@@ -50,7 +50,7 @@ function services(answer: (name: string) => ApiAnswer) {
     },
   }
   const store = facts.stores.Service
-  const lookUps = new LookUps({ client, store: () => store, clock: virtualClock(), random: () => 0 })
+  const lookUps = new ServiceLookUps({ client, store: () => store, clock: virtualClock(), random: () => 0 })
   for (const name of ['a', 'b']) store.put(service(name, 'LoadBalancer', 1))
   return { facts, store, lookUps }
 }
@@ -99,9 +99,9 @@ test('a look-up of slices that fails after the end leaves no timer', async () =>
     client: { request },
     clock,
     relist() {},
-    store: () => ({ put() {}, duringLookUp: (look) => look() }),
+    store: () => ({ put() {}, duringLookUp: (task) => task() }),
   })
-  slices.look('shop/web')
+  slices.enqueue('shop/web')
   await clock.pass(10_000)
   expect(clock.waiting()).toBe(0)
 })

@@ -1,7 +1,7 @@
 import type { ServiceKey } from '@clarion/core'
 import { at, keyParts, pathOf, SERVICE_OF_SLICE, servicePath, withQuery } from '@clarion/kinds'
 import type { Clock } from '@clarion/program/clock'
-import { SOON, waitAfter } from '../client/backoff.ts'
+import { backoffMs, FAST_BACKOFF } from '../client/backoff.ts'
 import type { ApiClient } from '../client/client.ts'
 import type { ObjectStore } from '../watch/store.ts'
 
@@ -16,7 +16,7 @@ export interface LookUpOptions {
  * Fetches single Services that the watch of LoadBalancers no longer shows, or that only a claim names. Such a Service is deleted
  * or has another type. The GET is retried until the server answers, because a failure does not prove a deletion.
  */
-export class LookUps {
+export class ServiceLookUps {
   readonly #options: LookUpOptions
   readonly #running = new Map<ServiceKey, Promise<void>>()
   /** The Services that were requested again during their GET. They need another, because its response may predate that request. */
@@ -27,7 +27,7 @@ export class LookUps {
     this.#options = options
   }
 
-  look(key: ServiceKey): void {
+  enqueue(key: ServiceKey): void {
     if (this.#running.has(key)) this.#requeued.add(key)
     else this.#running.set(key, this.#run(key))
   }
@@ -64,7 +64,7 @@ export class LookUps {
         else this.#requeued.add(key) // It was recreated meanwhile, or the answer to an older write has come late.
         return
       }
-      const wait = waitAfter(failures, SOON, random, answer.retryAfter)
+      const wait = backoffMs(failures, FAST_BACKOFF, random, answer.retryAfter)
       await new Promise<void>((resolve) => void clock.after(wait, resolve))
     }
   }
@@ -98,7 +98,7 @@ export class SliceLookUps {
     this.#options = options
   }
 
-  look(key: ServiceKey): void {
+  enqueue(key: ServiceKey): void {
     this.#pending.add(key)
     this.#schedule()
   }
@@ -136,7 +136,7 @@ export class SliceLookUps {
         labelSelector: `${SERVICE_OF_SLICE}=${name},!service.kubernetes.io/headless`,
       }),
     })
-    if (!answer.ok) return this.look(key)
+    if (!answer.ok) return this.enqueue(key)
     const items = at(answer.body, 'items')
     if (Array.isArray(items)) for (const item of items) store().put(item)
   }

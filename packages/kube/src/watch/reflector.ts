@@ -9,7 +9,7 @@
 import type { StaleReason } from '@clarion/cluster'
 import { at, type Collection, textAt, withQuery } from '@clarion/kinds'
 import type { Clock } from '@clarion/program/clock'
-import { pause, SELDOM, SOON, waitAfter } from '../client/backoff.ts'
+import { backoffMs, FAST_BACKOFF, pause, SLOW_BACKOFF } from '../client/backoff.ts'
 import type { ApiClient } from '../client/client.ts'
 import { type ApiFailure, answered, isOutage, noAnswer } from '../client/failure.ts'
 import { fromJson } from '../client/json.ts'
@@ -121,7 +121,7 @@ export class Reflector {
   async #backOff(failure: ApiFailure | undefined, failures: number): Promise<void> {
     const { client, clock, random } = this.#options
     const { signal: stopped } = this.#backoffAbort
-    const ms = waitAfter(failures, isLasting(failure) ? SELDOM : SOON, random, failure?.retryAfter)
+    const ms = backoffMs(failures, isLasting(failure) ? SLOW_BACKOFF : FAST_BACKOFF, random, failure?.retryAfter)
     if (failure === undefined || !isOutage(failure)) return pause(ms, clock, stopped)
     const due = clock.now() + ms
     const returned = failure.retryAfter === undefined ? client.returned : undefined
@@ -202,7 +202,8 @@ export class Reflector {
       })
       if (this.#stop.signal.aborted) return undefined
       if (!answer.ok) {
-        if (answer.status !== 410 || continueQuery === undefined || this.#mustListUnpaged) return this.#reportFailure(answer)
+        const hasTokenExpired = answer.status === 410 && continueQuery !== undefined && !this.#mustListUnpaged
+        if (!hasTokenExpired) return this.#reportFailure(answer)
         this.#mustListUnpaged = true
         return this.#list()
       }
@@ -211,24 +212,28 @@ export class Reflector {
       if (version === undefined || !Array.isArray(items))
         return this.#reportFailure(noAnswer('NotAnswered', 'the answer is not a list'))
       const isRewound = isNewer(this.#newest, version)
-      if (continueQuery === undefined && isRewound) this.#options.rewound?.()
-      if (continueQuery === undefined) sink.begin(isRewound)
+      const isFirstPage = continueQuery === undefined
+      if (isFirstPage && isRewound) this.#options.rewound?.()
+      if (isFirstPage) sink.begin(isRewound)
       for (const item of items) sink.put(item, version)
       const continueToken = textAt(answer.body, 'metadata', 'continue')
-      if (continueToken) {
-        continueQuery = { continue: continueToken }
-        if (items.length > 0) limit = pageSizeFor(characters / items.length)
-        continue
+      if (!continueToken) {
+        this.#finishList(version)
+        return undefined
       }
-      sink.end(version)
-      this.#newest = version
-      this.#version = this.#isRelistRequested ? undefined : version
-      this.#mustListUnpaged = this.#mustCheckVersion = this.#isAbsent = false
-      this.#options.onTrouble(undefined)
-      this.#firstList.resolve()
-      if (!this.#isRelistRequested) this.#noteListed()
-      return undefined
+      continueQuery = { continue: continueToken }
+      if (items.length > 0) limit = pageSizeFor(characters / items.length)
     }
+  }
+
+  #finishList(version: string): void {
+    this.#options.sink.end(version)
+    this.#newest = version
+    this.#version = this.#isRelistRequested ? undefined : version
+    this.#mustListUnpaged = this.#mustCheckVersion = this.#isAbsent = false
+    this.#options.onTrouble(undefined)
+    this.#firstList.resolve()
+    if (!this.#isRelistRequested) this.#noteListed()
   }
 
   async #watch(): Promise<ApiFailure | undefined> {
@@ -263,8 +268,10 @@ export class Reflector {
     if (watchAbort.signal.aborted && eventFailure === undefined) return undefined // stopped, or a new list is needed
     const failure = eventFailure ?? (end.ok ? undefined : end)
     if (failure === undefined) return undefined
-    if (failure.status === 410 || failure.reason === 'Timeout' || (eventFailure !== undefined && eventFailure.status !== 429)) {
-      this.#version = undefined // changes in between are lost
+    const isVersionUnusable = failure.status === 410 || failure.reason === 'Timeout'
+    const mayHaveMissedEvents = eventFailure !== undefined && eventFailure.status !== 429
+    if (isVersionUnusable || mayHaveMissedEvents) {
+      this.#version = undefined
       return failure
     }
     this.#mustCheckVersion = true

@@ -8,7 +8,7 @@ const object = (name: string, version: number, value: string, uid = name) => ({
   value,
 })
 
-function store(mayGo?: (key: string) => boolean) {
+function store(mayDelete?: (key: string) => boolean) {
   const views = new Map<string, unknown>()
   const faults = new Map<string, string>()
   const told: string[] = []
@@ -26,7 +26,7 @@ function store(mayGo?: (key: string) => boolean) {
     },
     fault: (where, message) => void (message === undefined ? faults.delete(where) : faults.set(where, message)),
     emptied: (lost) => flags.push(lost),
-    mayGo,
+    mayDelete,
   })
   return { one, views, faults, told, flags }
 }

@@ -16,7 +16,7 @@ export interface ObjectStoreOptions<V> {
   /** Called before an object goes back to an older version, which only a restore of etcd causes. */
   readonly restored?: (() => void) | undefined
   /** Called before an object counts as deleted; if it returns false, the object stays until `drop`. */
-  readonly mayGo?: ((key: string) => boolean) | undefined
+  readonly mayDelete?: ((key: string) => boolean) | undefined
 }
 
 interface Item<V> {
@@ -85,10 +85,12 @@ export class ObjectStore<V> implements Sink {
     const tombstone = uid === undefined ? undefined : this.#tombstones.get(uid)
     if (tombstone !== undefined && isNewer(tombstone.version, version) && !isRestored(version, tombstone, listedAt)) return
     const cached = this.#items.get(key)
-    // The same version is the same object: the watch repeats each of our own writes.
-    if (cached !== undefined && !isNewer(version, cached.version) && !this.#isRewound && !isRestored(version, cached, listedAt))
-      return
-    if (cached !== undefined && isNewer(cached.version, version)) this.#options.restored?.()
+    if (cached !== undefined) {
+      // An equal version is normally skipped, because the watch echoes each of our own writes.
+      const replacesCached = isNewer(version, cached.version) || this.#isRewound || isRestored(version, cached, listedAt)
+      if (!replacesCached) return
+      if (isNewer(cached.version, version)) this.#options.restored?.()
+    }
     const projection = project(object)
     fault(`${kind} ${key}`, 'invalid' in projection ? projection.invalid : undefined)
     if ('invalid' in projection) return void this.#unreadable.add(key)
@@ -138,7 +140,7 @@ export class ObjectStore<V> implements Sink {
     this.drop(key)
   }
 
-  /** Removes the object from the cache, without asking `mayGo`. */
+  /** Removes the object from the cache, without asking `mayDelete`. */
   drop(key: string): void {
     const item = this.#items.get(key)
     this.#unreadable.delete(key)
@@ -166,7 +168,7 @@ export class ObjectStore<V> implements Sink {
   }
 
   #delete(key: string): void {
-    if (this.#items.has(key) && this.#options.mayGo?.(key) === false) return
+    if (this.#items.has(key) && this.#options.mayDelete?.(key) === false) return
     this.drop(key)
   }
 
@@ -194,7 +196,8 @@ function isRestored(version: string, cached: { readonly version: string }, liste
 function keyOf(object: unknown): string | undefined {
   const name = textAt(object, 'metadata', 'name')
   const namespace = textAt(object, 'metadata', 'namespace')
-  return name === undefined || name === '' ? undefined : namespace ? `${namespace}/${name}` : name
+  if (!name) return undefined
+  return namespace ? `${namespace}/${name}` : name
 }
 
 /**

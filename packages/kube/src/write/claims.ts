@@ -33,11 +33,11 @@ import {
   textAt,
   withQuery,
 } from '@clarion/kinds'
-import { outcomeOf } from '../client/failure.ts'
+import { isFailure, outcomeOf } from '../client/failure.ts'
 import { readClaim as viewServedClaim } from '../facts/served-views.ts'
-import { known, type Performing, writeWithLease } from './performing.ts'
+import { cacheAnswer, type WriteDeps, writeWithLease } from './write-deps.ts'
 
-export async function performClaim(effect: ClaimEffect, deps: Performing): Promise<Outcome> {
+export async function performClaim(effect: ClaimEffect, deps: WriteDeps): Promise<Outcome> {
   switch (effect.do) {
     case 'claim-address':
       return deps.claims.run(effect.address, () => claimAddress(effect, deps))
@@ -61,11 +61,11 @@ export async function performClaim(effect: ClaimEffect, deps: Performing): Promi
  * Creates the claim. If one exists already, it is fetched into the cache: a broken watch would never show that claim if it is
  * deleted before the next relist.
  */
-async function claimAddress(effect: ClaimAddress, deps: Performing): Promise<Outcome> {
+async function claimAddress(effect: ClaimAddress, deps: WriteDeps): Promise<Outcome> {
   // The field manager later shows that the claim is not from a backup. Its default is the user agent, which a proxy may replace.
   const path = withQuery(pathOf('AddressClaim'), { fieldManager: CONTROLLER_MANAGER })
   const answer = await writeWithLease({ method: 'POST', path, body: claimObject(effect, deps.wallNow()) }, deps)
-  const outcome = known(answer, 'AddressClaim', deps)
+  const outcome = cacheAnswer(answer, 'AddressClaim', deps)
   if (outcome.done || outcome.why !== 'AlreadyExists') return outcome
   const store = deps.facts.stores.AddressClaim
   return store.duringLookUp(async () => {
@@ -83,10 +83,10 @@ async function claimAddress(effect: ClaimAddress, deps: Performing): Promise<Out
  * resourceVersion. A refusal or a no-op has no such check, so it must be based on a fresh GET. The claim is read before the
  * Service, so that any later change of the claim makes the write fail.
  */
-async function changeHolders(effect: ClaimEdit, deps: Performing): Promise<Outcome> {
+async function changeHolders(effect: ClaimEdit, deps: WriteDeps): Promise<Outcome> {
   const cached = deps.facts.claims.get(effect.address)
   const claim = cached !== undefined && wouldChange(cached, effect) ? cached : await refreshClaim(effect.address, deps)
-  if ('done' in claim) return claim
+  if (isFailure(claim)) return claim
   const refusal = await checkServicePrecondition(effect, deps)
   if (refusal !== undefined) return refusal
   const edited = editClaim(claim, effect)
@@ -98,7 +98,7 @@ async function changeHolders(effect: ClaimEdit, deps: Performing): Promise<Outco
   return outcome
 }
 
-async function checkServicePrecondition(effect: ClaimEdit, deps: Performing): Promise<Outcome | undefined> {
+async function checkServicePrecondition(effect: ClaimEdit, deps: WriteDeps): Promise<Outcome | undefined> {
   if (effect.do === 'mark-leaving') return refuseIfServiceChanged(effect.onlyIfAt, deps)
   return 'onlyIfGone' in effect ? refuseIfServiceExists(effect.onlyIfGone, deps) : undefined
 }
@@ -108,34 +108,34 @@ function wouldChange(claim: ClaimView, effect: ClaimEdit): boolean {
   return !('why' in edited) && edited !== claim
 }
 
-function refreshClaim(address: Ip, deps: Performing) {
+function refreshClaim(address: Ip, deps: WriteDeps) {
   const store = deps.facts.stores.AddressClaim
   return store.duringLookUp(() => fetchClaim(address, deps, (object) => store.put(object)))
 }
 
-async function markReleasing(effect: MarkReleasing, deps: Performing): Promise<Outcome> {
+async function markReleasing(effect: MarkReleasing, deps: WriteDeps): Promise<Outcome> {
   const refusal = (await refuseIfServiceExists(effect.onlyIfGone, deps)) ?? (await refuseIfServiceChanged(effect.onlyIfAt, deps))
   if (refusal !== undefined) return refusal
   const claim = await getCheckedClaim(effect, (current) => whyNotMarked(current, effect), deps)
-  return 'done' in claim ? claim : patchClaim(effect.address, releasingPatch(claim, effect, deps.wallNow()), deps)
+  return isFailure(claim) ? claim : patchClaim(effect.address, releasingPatch(claim, effect, deps.wallNow()), deps)
 }
 
-async function deleteClaim(effect: DeleteClaim, deps: Performing): Promise<Outcome> {
+async function deleteClaim(effect: DeleteClaim, deps: WriteDeps): Promise<Outcome> {
   const claim = await getFreeableClaim(effect, deps)
-  return 'done' in claim ? claim : deleteExactVersion(claim, deps)
+  return isFailure(claim) ? claim : deleteExactVersion(claim, deps)
 }
 
-async function startCooldown(effect: StartCooldown, deps: Performing): Promise<Outcome> {
+async function startCooldown(effect: StartCooldown, deps: WriteDeps): Promise<Outcome> {
   const claim = await getFreeableClaim(effect, deps)
-  return 'done' in claim ? claim : patchClaim(effect.address, cooldownPatch(claim, effect, deps.wallNow()), deps)
+  return isFailure(claim) ? claim : patchClaim(effect.address, cooldownPatch(claim, effect, deps.wallNow()), deps)
 }
 
-async function endCooldown(effect: EndCooldown, deps: Performing): Promise<Outcome> {
+async function endCooldown(effect: EndCooldown, deps: WriteDeps): Promise<Outcome> {
   const claim = await getCheckedClaim(effect, (current) => whyNotEnded(current, effect), deps)
-  return 'done' in claim ? claim : deleteExactVersion(claim, deps)
+  return isFailure(claim) ? claim : deleteExactVersion(claim, deps)
 }
 
-async function getFreeableClaim(effect: DeleteClaim | StartCooldown, deps: Performing): Promise<ClaimView | Outcome> {
+async function getFreeableClaim(effect: DeleteClaim | StartCooldown, deps: WriteDeps): Promise<ClaimView | Outcome> {
   return (
     (await refuseIfServiceExists(effect.onlyIfGone, deps)) ??
     getCheckedClaim(effect, (current) => whyNotFreed(current, effect), deps)
@@ -146,22 +146,22 @@ async function getFreeableClaim(effect: DeleteClaim | StartCooldown, deps: Perfo
 async function getCheckedClaim(
   { address }: Pick<ClaimEffect, 'address'>,
   whyNot: (claim: ClaimView) => string | undefined,
-  deps: Performing,
+  deps: WriteDeps,
 ): Promise<ClaimView | Outcome> {
   const claim = deps.facts.claims.get(address) ?? (await fetchClaim(address, deps))
-  const refusal = 'done' in claim ? undefined : whyNot(claim)
+  const refusal = isFailure(claim) ? undefined : whyNot(claim)
   return refusal === undefined ? claim : refuse('Conflict', refusal)
 }
 
-async function patchClaim(address: Ip, body: PlainObject, deps: Performing): Promise<Outcome> {
-  return known(
+async function patchClaim(address: Ip, body: PlainObject, deps: WriteDeps): Promise<Outcome> {
+  return cacheAnswer(
     await writeWithLease({ method: 'PATCH', path: claimPath(address), patch: 'merge', body }, deps),
     'AddressClaim',
     deps,
   )
 }
 
-async function deleteExactVersion({ address, uid, resourceVersion }: ClaimView, deps: Performing): Promise<Outcome> {
+async function deleteExactVersion({ address, uid, resourceVersion }: ClaimView, deps: WriteDeps): Promise<Outcome> {
   const body = { apiVersion: 'v1', kind: 'DeleteOptions', preconditions: { uid, resourceVersion } }
   const answer = await writeWithLease({ method: 'DELETE', path: claimPath(address), body }, deps)
   if (!answer.ok) return outcomeOf(answer)
@@ -172,7 +172,7 @@ async function deleteExactVersion({ address, uid, resourceVersion }: ClaimView, 
 /** Confirms with a GET that a holder is deleted. Returns a failure if the Service still exists, or cannot be read. */
 async function refuseIfServiceExists(
   holder: Pick<Holder, 'service' | 'uid'> | undefined,
-  { client, facts }: Performing,
+  { client, facts }: WriteDeps,
 ): Promise<Outcome | undefined> {
   if (holder === undefined) return undefined
   const answer = await client.request({ method: 'GET', path: servicePath(holder.service) })
@@ -186,27 +186,27 @@ async function refuseIfServiceExists(
  * Asks the API server whether the claim of an address is assigned to this Service. Returns an Outcome if the claim cannot be
  * read.
  */
-export async function holds(serviceUid: string, address: Ip, deps: Performing): Promise<boolean | Outcome> {
+export async function fetchIsHolder(serviceUid: string, address: Ip, deps: WriteDeps): Promise<boolean | Outcome> {
   const claim = await fetchClaim(address, deps)
-  if ('done' in claim) return !claim.done && claim.why === 'NotFound' ? false : claim
+  if (isFailure(claim)) return !claim.done && claim.why === 'NotFound' ? false : claim
   return isHeldBy(claim, { uid: serviceUid })
 }
 
 /** Confirms with a GET that a Service still has the expected resourceVersion. Returns a failure if not, or if it cannot be read. */
 async function refuseIfServiceChanged(
   expected: MarkReleasing['onlyIfAt'],
-  { client, facts }: Performing,
+  { client, facts }: WriteDeps,
 ): Promise<Outcome | undefined> {
   if (expected === undefined) return undefined
   const answer = await client.request({ method: 'GET', path: servicePath(expected.key) })
-  if (!answer.ok && answer.status === 404) facts.outdated(expected.key)
+  if (!answer.ok && answer.status === 404) facts.refetchFormerLoadBalancer(expected.key)
   if (!answer.ok) return outcomeOf(answer)
   if (textAt(answer.body, 'metadata', 'resourceVersion') === expected.resourceVersion) return undefined
   facts.stores.Service.put(answer.body)
   return refuse('Conflict', `Service ${expected.key} has changed`)
 }
 
-async function fetchClaim(address: Ip, { client }: Performing, onObject: (object: unknown) => void = () => {}) {
+async function fetchClaim(address: Ip, { client }: WriteDeps, onObject: (object: unknown) => void = () => {}) {
   const answer = await client.request({ method: 'GET', path: claimPath(address) })
   if (!answer.ok) return outcomeOf(answer)
   onObject(answer.body)

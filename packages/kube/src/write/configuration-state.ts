@@ -71,7 +71,7 @@ export async function writeConfigurationState(
   if (!applied.ok) return outcomeOf(applied)
   restorer.keep(effect.name, applied.body, writeAgain, (object) => isIntact(object, effect.name))
   if (isSummaryCurrent(applied.body)) return DONE
-  const summary = sumOf(conditionsOf(applied.body))
+  const summary = summarizeConditions(conditionsOf(applied.body))
   const patched = await client.request({ method: 'PATCH', path: `${path}/status`, patch: 'merge', body: { status: summary } })
   return patched.ok ? DONE : outcomeOf(patched)
 }
@@ -86,7 +86,7 @@ function isIntact(object: unknown, name: string): boolean {
 }
 
 function isSummaryCurrent(object: unknown): boolean {
-  const { result, errorSummary } = sumOf(conditionsOf(object))
+  const { result, errorSummary } = summarizeConditions(conditionsOf(object))
   return textAt(object, 'status', 'result') === result && (textAt(object, 'status', 'errorSummary') ?? '') === errorSummary
 }
 
@@ -103,9 +103,13 @@ async function adoptObject(path: string, object: unknown, { client, owner }: Con
 }
 
 /** Derives `result` and `errorSummary` from the conditions. A BGP session that is down is no error of the configuration. */
-export function sumOf(conditions: readonly PlainObject[]): { readonly result: string; readonly errorSummary: string } {
+export function summarizeConditions(conditions: readonly PlainObject[]): {
+  readonly result: string
+  readonly errorSummary: string
+} {
+  if (conditions.length === 0) return { result: 'Unknown', errorSummary: '' }
   const failing = conditions.filter(({ type, status }) => status === 'False' && !String(type).startsWith(SESSION_PREFIX))
-  const invalid = failing.some(({ reason }) => reason === 'ConfigurationError')
-  const result = conditions.length === 0 ? 'Unknown' : invalid ? 'Invalid' : 'Valid'
-  return { result, errorSummary: failing.map(({ message }) => (typeof message === 'string' ? message : '')).join('\n') }
+  const isInvalid = failing.some(({ reason }) => reason === 'ConfigurationError')
+  const errorSummary = failing.map(({ message }) => (typeof message === 'string' ? message : '')).join('\n')
+  return { result: isInvalid ? 'Invalid' : 'Valid', errorSummary }
 }

@@ -1,6 +1,7 @@
 import { DONE } from '@clarion/cluster'
 import type { Outcome, ServiceKey } from '@clarion/core'
 import { labelValue, textAt } from '@clarion/kinds'
+import { isFailure } from '../client/failure.ts'
 
 /** A selector with so many names fits into the 8 kB that proxies commonly permit for a URL. */
 const MAX_NAMES_PER_SELECTOR = 100
@@ -64,7 +65,7 @@ export class FormerStatuses {
     const isLeftover = (item: unknown): boolean => this.#leftBy.get(serviceOf(item))?.has(labelOf(item, 'node')) === true
     for (const selector of this.#listSelectors()) {
       const items = await list(selector)
-      if ('done' in items) return items
+      if (isFailure(items)) return items
       const leftovers = items.filter((item) => due.has(serviceOf(item)) && isLeftover(item))
       await Promise.all(leftovers.map((item) => remove(item, () => isLeftover(item))))
     }

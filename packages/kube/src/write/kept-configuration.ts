@@ -13,7 +13,7 @@ export interface KeptConfigDeps {
   readonly client: Pick<ApiClient, 'request'>
   readonly namespace: string
   /** Called just before a write is sent. If it returns a message, the write is refused. */
-  readonly mayWrite?: ApiRequest['lastLook']
+  readonly mayWrite?: ApiRequest['checkBeforeSend']
 }
 
 /** Writes the ConfigMap, and creates it if there is none. It has no owner, because it must outlive everything else. */
@@ -28,12 +28,17 @@ export async function writeKeptConfig(
     path: keptConfigIn(namespace),
     patch: 'merge',
     body,
-    lastLook: mayWrite,
+    checkBeforeSend: mayWrite,
   })
   if (patched.ok || patched.status !== 404) return patched.ok ? DONE : outcomeOf(patched)
   // A new ConfigMap gets an empty list of dormant peers, because a missing key means that a Clarion without BGP wrote it.
   const initial = mergePatch(body, { data: { [DORMANT_PEERS]: '' } })
-  const created = await client.request({ method: 'POST', path: configMapsIn(namespace), body: initial, lastLook: mayWrite })
+  const created = await client.request({
+    method: 'POST',
+    path: configMapsIn(namespace),
+    body: initial,
+    checkBeforeSend: mayWrite,
+  })
   return created.ok ? DONE : outcomeOf(created)
 }
 
@@ -53,7 +58,7 @@ export async function fetchDormantPeers({ client, namespace }: KeptConfigDeps): 
 }
 
 /** Stores the names of the dormant peers, if the ConfigMap exists and has no such list yet. */
-export async function listDormantPeers({ peers }: ListDormantPeers, deps: KeptConfigDeps): Promise<Outcome> {
+export async function writeDormantPeers({ peers }: ListDormantPeers, deps: KeptConfigDeps): Promise<Outcome> {
   const { client, namespace, mayWrite } = deps
   const listed = await fetchDormantPeers(deps)
   if (listed === 'unread') return refuse('Unavailable', `the ConfigMap ${KEPT_CONFIG_NAME} cannot be read`)
@@ -64,7 +69,7 @@ export async function listDormantPeers({ peers }: ListDormantPeers, deps: KeptCo
     path: keptConfigIn(namespace),
     patch: 'merge',
     body,
-    lastLook: mayWrite,
+    checkBeforeSend: mayWrite,
   })
   return answer.ok ? DONE : outcomeOf(answer)
 }

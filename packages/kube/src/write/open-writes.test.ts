@@ -134,3 +134,12 @@ test('a speaker deletes its status that a restore of etcd has brought back, and 
   await pass(10_000)
   expect([...objects.keys()]).toEqual(wanted)
 })
+
+test('a speaker creates and deletes its ServiceBGPStatus', async () => {
+  const { cluster, objects } = await stage('speaker-n1')
+  const statuses = () => [...objects.values()].filter(({ kind }) => kind === 'ServiceBGPStatus')
+  await cluster.perform({ do: 'write-bgp-status', service: 'shop/web', node: 'n1', peers: ['router'] })
+  expect(statuses()).toMatchObject([{ status: { peers: ['router'] } }])
+  await cluster.perform({ do: 'delete-bgp-status', service: 'shop/web', node: 'n1' })
+  expect(statuses()).toEqual([])
+})

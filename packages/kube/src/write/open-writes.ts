@@ -6,13 +6,13 @@ import type { Clock } from '@clarion/program/clock'
 import type { ApiClient, ApiRequest } from '../client/client.ts'
 import type { ApiFacts } from '../facts/api-facts.ts'
 import { EventRecorder } from './events.ts'
-import { Latest } from './order.ts'
 import { Owner } from './owner.ts'
-import type { Performing } from './performing.ts'
-import { writeWithLease } from './performing.ts'
 import { overwrittenEvent } from './repairs.ts'
+import { ReportQueue } from './report-queue.ts'
 import { Restorer } from './restorer.ts'
 import { BGP_STATUS, L2_STATUS, ServiceStatuses, selectNode } from './service-statuses.ts'
+import type { WriteDeps } from './write-deps.ts'
+import { writeWithLease } from './write-deps.ts'
 
 /**
  * A speaker's pause between retries grows with the cluster, so that all speakers together retry at most 50 refused writes a
@@ -49,7 +49,7 @@ export interface ApiLog {
   readonly error?: string
 }
 
-interface WriterDeps {
+interface WriterContext {
   readonly facts: ApiFacts
   readonly clock: Clock
   readonly random: () => number
@@ -58,7 +58,7 @@ interface WriterDeps {
 }
 
 interface Writes {
-  readonly performing: Performing
+  readonly writeDeps: WriteDeps
   readonly refusals: Refusals
   readonly isOwnPodDeleted: () => Promise<boolean>
   /** Starts to delete the ServiceL2Status objects that an earlier speaker of this node has left. */
@@ -66,7 +66,7 @@ interface Writes {
   close(): void
 }
 
-export function openWrites(options: WriterOptions, { facts, clock, random, wallNow, log }: WriterDeps): Writes {
+export function openWrites(options: WriterOptions, { facts, clock, random, wallNow, log }: WriterContext): Writes {
   const { client, writer, namespace, podName, mayWrite = () => undefined, writeWithin, backsUpServices = true } = options
   const owner = new Owner(client, namespace, podName)
   const hash = (text: string) => createHash('sha256').update(text).digest('hex')
@@ -89,7 +89,7 @@ export function openWrites(options: WriterOptions, { facts, clock, random, wallN
   const node = writer.startsWith('speaker-') ? writer.slice('speaker-'.length) : undefined
   const gapMs = () => (node === undefined ? 0 : facts.nodes.size * REFUSAL_GAP_PER_NODE_MS)
   const refusals = new Refusals({ clock, random, log, gapMs })
-  const latest = new Latest(clock, random, refusals)
+  const reportQueue = new ReportQueue(clock, random, refusals)
   const follower = { client, clock, random }
   const openRestorer = (kind: Kind, query: Readonly<Record<string, string>>) =>
     new Restorer(
@@ -106,12 +106,12 @@ export function openWrites(options: WriterOptions, { facts, clock, random, wallN
     bgp: openRestorer('ServiceBGPStatus', selectNode(node ?? '', hash)),
     l2: openRestorer('ServiceL2Status', selectNode(node ?? '', hash)),
   }
-  const statusOptions = node === undefined ? undefined : { client, namespace, node, instance, owner, hash, latest }
+  const statusOptions = node === undefined ? undefined : { client, namespace, node, instance, owner, hash, reportQueue }
   const l2Statuses = statusOptions && new ServiceStatuses(L2_STATUS, { ...statusOptions, restorer: restorers.l2 })
   const bgpStatuses = statusOptions && new ServiceStatuses(BGP_STATUS, { ...statusOptions, restorer: restorers.bgp })
   const leaderClient = { request: (request: ApiRequest) => writeWithLease(request, { client, mayWrite, writeWithin }) }
   const states = { client: leaderClient, namespace, owner, hash, wallNow, restorer: restorers.state }
-  const performing = {
+  const writeDeps = {
     client,
     facts,
     events,
@@ -120,7 +120,7 @@ export function openWrites(options: WriterOptions, { facts, clock, random, wallN
     states,
     poolRestorer: restorers.pools,
     operatorRestorers: restorers,
-    latest,
+    reportQueue,
     claims: new Serial(),
     namespace,
     backsUpServices,
@@ -130,17 +130,17 @@ export function openWrites(options: WriterOptions, { facts, clock, random, wallN
   }
 
   return {
-    performing,
+    writeDeps,
     refusals,
     isOwnPodDeleted: () => owner.isDeleted(),
     begin() {
       if (l2Statuses !== undefined)
-        void latest.run({ object: 'ServiceL2Status', effect: 'delete-l2-status' }, () => l2Statuses.begin())
+        void reportQueue.run({ object: 'ServiceL2Status', effect: 'delete-l2-status' }, () => l2Statuses.begin())
     },
     close() {
       for (const restorer of Object.values(restorers)) restorer.close()
       events.close()
-      latest.close()
+      reportQueue.close()
       refusals.close()
     },
   }

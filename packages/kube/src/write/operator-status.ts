@@ -18,7 +18,7 @@ import {
   withQuery,
 } from '@clarion/kinds'
 import { outcomeOf } from '../client/failure.ts'
-import { type Performing, writeWithLease } from './performing.ts'
+import { type WriteDeps, writeWithLease } from './write-deps.ts'
 
 /**
  * Writes the status of an AddressReservation or AddressQuota. It fetches the object first, to keep the transition times of its
@@ -26,7 +26,7 @@ import { type Performing, writeWithLease } from './performing.ts'
  */
 export async function writeOperatorStatus(
   effect: WriteOperatorStatus,
-  deps: Performing,
+  deps: WriteDeps,
   writeAgain: () => void,
 ): Promise<Outcome> {
   const kind = KIND_OF_STATUS[effect.do]
@@ -46,7 +46,7 @@ export async function writeOperatorStatus(
     path: withQuery(`${path}/status`, { fieldManager: CONTROLLER_MANAGER, force: 'true' }),
     patch: 'apply',
     body: { ...body, metadata: { name: effect.name, uid: effect.uid, resourceVersion } },
-    lastLook: deps.mayWrite,
+    checkBeforeSend: deps.mayWrite,
     within: deps.writeWithin,
   })
   // A 409 is returned as Unavailable, which is retried. The conflicting edit may change no view, and then triggers no new
@@ -79,7 +79,7 @@ function readOwnStatus(object: unknown, effect: WriteOperatorStatus): unknown {
  * Copies a reservation's chosen IPs into its backup annotation. This takes a second write, because a CRD's status subresource
  * ignores annotations.
  */
-async function backUpChoice(object: unknown, deps: Performing): Promise<Outcome> {
+async function backUpChoice(object: unknown, deps: WriteDeps): Promise<Outcome> {
   const parsed = KINDS.AddressReservation.read(object)
   if ('invalid' in parsed || parsed.view.chosen.length === 0) return DONE
   const { name, uid, chosen } = parsed.view

@@ -26,18 +26,18 @@ import {
 } from '@clarion/kinds'
 import type { ApiClient } from '../client/client.ts'
 import { outcomeOf } from '../client/failure.ts'
-import { holds, performClaim } from './claims.ts'
+import { fetchIsHolder, performClaim } from './claims.ts'
 import { writeConfigurationState } from './configuration-state.ts'
-import { listDormantPeers, writeKeptConfig } from './kept-configuration.ts'
+import { writeDormantPeers, writeKeptConfig } from './kept-configuration.ts'
 import { writeOperatorStatus } from './operator-status.ts'
-import type { Report } from './order.ts'
-import { known, type Performing, writeWithLease } from './performing.ts'
+import type { Report } from './report-queue.ts'
+import { cacheAnswer, type WriteDeps, writeWithLease } from './write-deps.ts'
 
 /**
  * Performs one effect at the API server. Writes of claims and Services are tried once, and their results enter the cache before
  * the watch reports them. The "reports", such as status objects, go through a queue that retries them.
  */
-export async function perform(effect: Effect, deps: Performing): Promise<Outcome> {
+export async function perform(effect: Effect, deps: WriteDeps): Promise<Outcome> {
   // A former leader drops its reports, because the next leader writes all of them again.
   const report = (object: string, overrides?: Partial<Report>): Report => ({
     object,
@@ -66,39 +66,35 @@ export async function perform(effect: Effect, deps: Performing): Promise<Outcome
     case 'record-operator-event':
       return deps.events.record(effect)
     case 'make-gossip-secret':
-      return deps.latest.run({ object: 'gossip Secret', effect: effect.do, endsWith: ['AlreadyExists'] }, () =>
+      return deps.reportQueue.run({ object: 'gossip Secret', effect: effect.do, endsWith: ['AlreadyExists'] }, () =>
         createGossipSecret(effect, deps),
       )
     case 'keep-config':
-      return deps.latest.run(report('kept configuration'), () => writeKeptConfig(effect, deps))
+      return deps.reportQueue.run(report('kept configuration'), () => writeKeptConfig(effect, deps))
     case 'list-dormant-peers':
-      return deps.latest.run(report('dormant peers'), () => listDormantPeers(effect, deps))
+      return deps.reportQueue.run(report('dormant peers'), () => writeDormantPeers(effect, deps))
     case 'write-l2-status':
     case 'delete-l2-status': {
       const { l2Statuses } = deps
       if (l2Statuses === undefined) return refuse('Forbidden', 'only a speaker says what it answers')
       l2Statuses.former.noteAnswering(effect.service, effect.do === 'write-l2-status')
-      return writeReport(report(`ServiceL2Status ${effect.service}`, { service: effect.service }), deps, (writeAgain) =>
-        deps.latest.pace(() =>
-          effect.do === 'write-l2-status' ? l2Statuses.write(effect, writeAgain) : l2Statuses.delete(effect),
-        ),
-      )
+      const write = (writeAgain: () => void) =>
+        effect.do === 'write-l2-status' ? l2Statuses.write(effect, writeAgain) : l2Statuses.delete(effect)
+      return writePacedReport(report(`ServiceL2Status ${effect.service}`, { service: effect.service }), deps, write)
     }
     case 'delete-former-l2-statuses': {
-      const { l2Statuses, latest } = deps
+      const { l2Statuses, reportQueue } = deps
       if (l2Statuses === undefined) return refuse('Forbidden', 'only a speaker says what it answers')
       l2Statuses.former.note(effect)
-      return latest.run(report('ServiceL2Status of former owners'), () => l2Statuses.former.remove())
+      return reportQueue.run(report('ServiceL2Status of former owners'), () => l2Statuses.former.remove())
     }
     case 'write-bgp-status':
     case 'delete-bgp-status': {
       const { bgpStatuses } = deps
       if (bgpStatuses === undefined) return refuse('Forbidden', 'only a speaker says what it routes')
-      return writeReport(report(`ServiceBGPStatus ${effect.service}`, { service: effect.service }), deps, (writeAgain) =>
-        deps.latest.pace(() =>
-          effect.do === 'write-bgp-status' ? bgpStatuses.write(effect, writeAgain) : bgpStatuses.delete(effect),
-        ),
-      )
+      const write = (writeAgain: () => void) =>
+        effect.do === 'write-bgp-status' ? bgpStatuses.write(effect, writeAgain) : bgpStatuses.delete(effect)
+      return writePacedReport(report(`ServiceBGPStatus ${effect.service}`, { service: effect.service }), deps, write)
     }
     case 'write-pool-status':
       return writeReport(report(`IPAddressPool ${effect.pool}`, { endsWith: ['NotFound'] }), deps, (writeAgain) =>
@@ -119,22 +115,31 @@ export async function perform(effect: Effect, deps: Performing): Promise<Outcome
 /** Queues a report. `write` gets a callback that queues it again, for when somebody else deletes or overwrites the object. */
 function writeReport(
   report: Report,
-  { latest }: Performing,
+  { reportQueue }: WriteDeps,
   write: (writeAgain: () => void) => Promise<Outcome>,
 ): Promise<Outcome> {
-  const attempt = (): Promise<Outcome> => write(() => latest.repeat(report, attempt))
-  return latest.run(report, attempt)
+  const attempt = (): Promise<Outcome> => write(() => reportQueue.repeat(report, attempt))
+  return reportQueue.run(report, attempt)
+}
+
+/** Like `writeReport`, with limited concurrency, for the reports of which there is one per Service. */
+function writePacedReport(
+  report: Report,
+  deps: WriteDeps,
+  write: (writeAgain: () => void) => Promise<Outcome>,
+): Promise<Outcome> {
+  return writeReport(report, deps, (writeAgain) => deps.reportQueue.pace(() => write(writeAgain)))
 }
 
 /** Writes a Service's IPs, after it has checked the effect's preconditions on claims at the API server. */
-async function writeStatus(effect: WriteStatus, deps: Performing): Promise<Outcome> {
+async function writeStatus(effect: WriteStatus, deps: WriteDeps): Promise<Outcome> {
   for (const address of effect.onlyIfClaimed ?? []) {
-    const isHolder = await holds(effect.uid, address, deps)
+    const isHolder = await fetchIsHolder(effect.uid, address, deps)
     if (typeof isHolder !== 'boolean') return isHolder
     if (!isHolder) return refuse('Conflict', `the claim of ${address} is not this Service's any more`)
   }
   for (const address of effect.unlessClaimed ?? []) {
-    const isHolder = await holds(effect.uid, address, deps)
+    const isHolder = await fetchIsHolder(effect.uid, address, deps)
     if (typeof isHolder !== 'boolean') return isHolder
     if (isHolder) return refuse('Conflict', `the claim of ${address} is this Service's after all`)
   }
@@ -144,14 +149,14 @@ async function writeStatus(effect: WriteStatus, deps: Performing): Promise<Outco
   return patchService(effect.service, backsUp ? withBackupPatch(body, service, effect.ips) : body, deps)
 }
 
-async function patchService(key: ServiceKey, body: PlainObject, deps: Performing): Promise<Outcome> {
+async function patchService(key: ServiceKey, body: PlainObject, deps: WriteDeps): Promise<Outcome> {
   const path = `${servicePath(key)}/status`
-  const outcome = known(await writeWithLease({ method: 'PATCH', path, patch: 'strategic', body }, deps), 'Service', deps)
-  if (!outcome.done && (outcome.why === 'NotFound' || outcome.why === 'Conflict')) deps.facts.outdated(key)
+  const outcome = cacheAnswer(await writeWithLease({ method: 'PATCH', path, patch: 'strategic', body }, deps), 'Service', deps)
+  if (!outcome.done && (outcome.why === 'NotFound' || outcome.why === 'Conflict')) deps.facts.refetchFormerLoadBalancer(key)
   return outcome
 }
 
-async function writePoolStatus(effect: WritePoolStatus, deps: Performing, writeAgain: () => void): Promise<Outcome> {
+async function writePoolStatus(effect: WritePoolStatus, deps: WriteDeps, writeAgain: () => void): Promise<Outcome> {
   const path = `${pathOf('IPAddressPool', deps.namespace)}/${effect.pool}/status`
   const answer = await writeWithLease({ method: 'PATCH', path, patch: 'merge', body: poolStatusPatch(effect) }, deps)
   if (!answer.ok) return outcomeOf(answer)
@@ -160,7 +165,7 @@ async function writePoolStatus(effect: WritePoolStatus, deps: Performing, writeA
 }
 
 /** Sets or removes one condition of a Service. It is not retried here, because the desired condition may have changed by then. */
-async function writeCondition(effect: WriteCondition | RemoveCondition, deps: Performing): Promise<Outcome> {
+async function writeCondition(effect: WriteCondition | RemoveCondition, deps: WriteDeps): Promise<Outcome> {
   const service = deps.facts.services.get(effect.service)
   const body = conditionPatch(effect, service, deps.wallNow())
   const mayBackUp = deps.backsUpServices && service !== undefined && effect.type === ADDRESS_ASSIGNED

@@ -5,8 +5,8 @@ import { expect, test } from '@jest/globals'
 import { virtualClock } from 'memberlist-ts'
 import type { ApiAnswer, ApiRequest } from '../client/client.ts'
 import { answered, noAnswer } from '../client/failure.ts'
-import { Latest } from './order.ts'
 import { Owner } from './owner.ts'
+import { ReportQueue } from './report-queue.ts'
 import { L2_STATUS, ServiceStatuses } from './service-statuses.ts'
 
 const about = { service: 'shop/web', node: 'n1' } as const
@@ -57,7 +57,7 @@ function server(losesAnswer = false) {
       node: 'n1',
       instance: 'speaker-1',
       owner,
-      latest: new Latest(clock, () => 1, new Refusals({ clock, random: () => 1, log() {} })),
+      reportQueue: new ReportQueue(clock, () => 1, new Refusals({ clock, random: () => 1, log() {} })),
       hash,
       restorer,
     }),

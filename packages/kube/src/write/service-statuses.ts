@@ -13,10 +13,10 @@ import {
   withQuery,
 } from '@clarion/kinds'
 import type { ApiClient } from '../client/client.ts'
-import { outcomeOf, refusalOf } from '../client/failure.ts'
+import { isFailure, outcomeOf, refusalOf } from '../client/failure.ts'
 import { FormerStatuses, serviceOf } from './former-statuses.ts'
-import type { Latest } from './order.ts'
 import type { Owner } from './owner.ts'
+import type { ReportQueue } from './report-queue.ts'
 import type { Restorer } from './restorer.ts'
 
 export interface StatusesOptions {
@@ -26,7 +26,7 @@ export interface StatusesOptions {
   /** Identifies this pod in the objects' names, because a new speaker may start before the old one of its node has ended. */
   readonly instance: string
   readonly owner: Owner
-  readonly latest: Latest
+  readonly reportQueue: ReportQueue
   readonly restorer: Pick<Restorer, 'keep' | 'forget' | 'onUnkept'>
   readonly hash: (text: string) => string
 }
@@ -86,7 +86,7 @@ export class ServiceStatuses<Write extends AboutService> {
     this.#options = options
     this.#path = pathOf(kind.kind, options.namespace)
     const removeWhile = (item: unknown, isLeft: () => boolean) =>
-      this.#removeLeftover(item, (name) => options.latest.pace(async () => (isLeft() ? this.#remove(name) : DONE)))
+      this.#removeLeftover(item, (name) => options.reportQueue.pace(async () => (isLeft() ? this.#remove(name) : DONE)))
     this.former = new FormerStatuses({
       ...options,
       list: (labelSelector) => this.#list({ labelSelector }),
@@ -111,7 +111,7 @@ export class ServiceStatuses<Write extends AboutService> {
 
   async #removeOfEarlierProcess(): Promise<Outcome> {
     const items = await this.#list(selectNode(this.#options.node, this.#options.hash))
-    if ('done' in items) return items
+    if (isFailure(items)) return items
     for (const item of items) {
       // A restarted container uses the same names, so by the time of a repetition the object may be ours.
       const isOurs = (name: string) => this.#written.get(serviceOf(item))?.name === name
@@ -126,7 +126,7 @@ export class ServiceStatuses<Write extends AboutService> {
     if (name === undefined) return DONE
     const { kind, namePrefix } = this.#kind
     const report = { object: `left ${kind} ${name}`, effect: `delete-${namePrefix}-status`, service: serviceOf(item) } as const
-    return this.#options.latest.run(report, () => remove(name))
+    return this.#options.reportQueue.run(report, () => remove(name))
   }
 
   async #list(query: Readonly<Record<string, string>>): Promise<readonly unknown[] | Outcome> {

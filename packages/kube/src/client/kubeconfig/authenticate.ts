@@ -41,7 +41,7 @@ export function authentication(
   let lastAttempt: { readonly context: KubeconfigContext; readonly outcome: Promise<Credentials> } | undefined
 
   function dropLogin(): void {
-    pause.noteLoss(current === undefined ? 0 : now() - current.since, now())
+    pause.noteFailure(current === undefined ? 0 : now() - current.since, now())
     current = undefined
   }
 

@@ -17,7 +17,7 @@ export class LoginPause {
   }
 
   /** A login has failed, or the server has refused its credentials after it had served for `servedMs`. */
-  noteLoss(servedMs: number, now: number): void {
+  noteFailure(servedMs: number, now: number): void {
     if (servedMs >= RESET_AFTER_MS) this.#failures = 0
     this.#pausedUntil = now + (PAUSES_MS[this.#failures++] ?? LONGEST_PAUSE_MS)
   }

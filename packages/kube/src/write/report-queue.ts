@@ -1,11 +1,11 @@
 import { isRefusal, type Refusals, refuse, type WantedWrite } from '@clarion/cluster'
 import type { EffectRefusal, Outcome } from '@clarion/core'
 import type { Clock } from '@clarion/program/clock'
-import { type Spacing, waitAfter } from '../client/backoff.ts'
+import { type Backoff, backoffMs } from '../client/backoff.ts'
 import { MAX_IN_FLIGHT, Slots } from '../client/window.ts'
 
 /** The limit is the same as for watches, so that statuses catch up as soon after an outage as the cache does. */
-const OUTAGE_BACKOFF: Spacing = { first: 1_000, longest: 10_000 }
+const OUTAGE_BACKOFF: Backoff = { first: 1_000, longest: 10_000 }
 const PAUSE_AFTER_FAILURE_MS = 1_000
 
 type Attempt = () => Promise<Outcome>
@@ -33,7 +33,7 @@ interface Entry {
  * the first try. If the server is unavailable, the retry follows within seconds. After any other failure, `Refusals` schedules
  * it.
  */
-export class Latest {
+export class ReportQueue {
   readonly #clock: Clock
   readonly #random: () => number
   readonly #refusals: Refusals
@@ -111,10 +111,16 @@ export class Latest {
       if (report.isWanted?.() === false) this.#end(report)
       else void this.run(report, attempt)
     }
-    if (this.#isClosed || outcome.done || report.endsWith?.includes(outcome.why)) this.#end(report)
-    else if (!isServerAway(outcome)) this.#refusals.add(report, outcome, retry)
-    else if (!this.#refusals.note(report, outcome, retry))
-      entry.cancelRetry = this.#clock.after(waitAfter(++entry.outages, OUTAGE_BACKOFF, this.#random), retry)
+    const isFinished = this.#isClosed || outcome.done || report.endsWith?.includes(outcome.why)
+    if (isFinished) {
+      this.#end(report)
+    } else if (isServerAway(outcome)) {
+      // A write that was refused before the outage stays with `Refusals`.
+      const isScheduled = this.#refusals.note(report, outcome, retry)
+      if (!isScheduled) entry.cancelRetry = this.#clock.after(backoffMs(++entry.outages, OUTAGE_BACKOFF, this.#random), retry)
+    } else {
+      this.#refusals.add(report, outcome, retry)
+    }
   }
 
   #end({ object }: Report): void {

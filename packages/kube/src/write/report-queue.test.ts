@@ -2,7 +2,7 @@ import { DONE, Refusals, refuse } from '@clarion/cluster'
 import type { Outcome } from '@clarion/core'
 import { describe, expect, test } from '@jest/globals'
 import { virtualClock } from 'memberlist-ts'
-import { Latest } from './order.ts'
+import { ReportQueue } from './report-queue.ts'
 
 const AWAY = refuse('Unavailable', 'away')
 
@@ -11,7 +11,7 @@ const of = (object: string) => ({ object, effect: 'write-pool-status' }) as cons
 function latest() {
   const clock = virtualClock()
   const tried: string[] = []
-  const one = new Latest(clock, () => 1, new Refusals({ clock, random: () => 1, log() {} }))
+  const one = new ReportQueue(clock, () => 1, new Refusals({ clock, random: () => 1, log() {} }))
   const attempt =
     (name: string, ...outcomes: (Outcome | Promise<Outcome>)[]) =>
     async () => {

@@ -8,11 +8,11 @@ import { outcomeOf } from '../client/failure.ts'
 import type { ApiFacts } from '../facts/api-facts.ts'
 import type { ConfigurationStatesOptions } from './configuration-state.ts'
 import type { EventRecorder } from './events.ts'
-import type { Latest } from './order.ts'
+import type { ReportQueue } from './report-queue.ts'
 import type { Restorer } from './restorer.ts'
 import type { ServiceStatuses } from './service-statuses.ts'
 
-export interface Performing {
+export interface WriteDeps {
   readonly client: Pick<ApiClient, 'request'>
   readonly facts: ApiFacts
   readonly events: EventRecorder
@@ -22,7 +22,7 @@ export interface Performing {
   readonly states: ConfigurationStatesOptions
   readonly poolRestorer: Pick<Restorer, 'keep'>
   readonly operatorRestorers: Readonly<Record<'AddressReservation' | 'AddressQuota', Restorer>>
-  readonly latest: Latest
+  readonly reportQueue: ReportQueue
   /** Serializes the edits of each address's claim, so that Services that begin to share an IP at the same time do not conflict. */
   readonly claims: Serial
   readonly namespace: string
@@ -38,13 +38,13 @@ export interface Performing {
 /** Sends a write that only the leader may make. `mayWrite` is checked after the wait in the queue, and again before each retry. */
 export function writeWithLease(
   request: ApiRequest,
-  { client, mayWrite, writeWithin }: Pick<Performing, 'client' | 'mayWrite' | 'writeWithin'>,
+  { client, mayWrite, writeWithin }: Pick<WriteDeps, 'client' | 'mayWrite' | 'writeWithin'>,
 ): Promise<ApiAnswer> {
-  return client.request({ ...request, lastLook: mayWrite, within: writeWithin })
+  return client.request({ ...request, checkBeforeSend: mayWrite, within: writeWithin })
 }
 
 /** Puts the object that a write has returned into the cache, and converts the response to an Outcome. */
-export function known(answer: ApiAnswer, kind: 'AddressClaim' | 'Service', { facts }: Performing): Outcome {
+export function cacheAnswer(answer: ApiAnswer, kind: 'AddressClaim' | 'Service', { facts }: WriteDeps): Outcome {
   if (!answer.ok) return outcomeOf(answer)
   facts.stores[kind].put(answer.body)
   return DONE
