@@ -3,23 +3,23 @@ import type { Command } from 'commander'
 import { SHARED_OPTIONS } from './options.ts'
 import { MANUAL_HINT } from './publication.ts'
 
-interface Entry {
+interface HelpEntry {
   readonly summary: string
-  /** Each line for the shell stands under its comment. */
+  /** Maps the description of each example to its command line. */
   readonly examples: Readonly<Record<string, string>>
-  /** Only a command that asks the speakers has a use for --speaker-sockets. */
+  /** Set this if the command queries the speakers. Its help then mentions --speaker-sockets. */
   readonly asksSpeakers?: true
   /** The meanings of the exit codes 0 and 1, if the command has both. */
   readonly exits?: readonly [string, string]
 }
 
 const HELP_WIDTH = 80
-const FOUND_OPTIONS = `
+const DETECTED_OPTIONS_NOTE = `
 Unless you give them, --namespace, --lb-class, --ignore-exclude-lb,
 --speaker-labels and --health-port are read from the installed pods.`
-const SOCKETS_OPTION = 'With --cluster folder:PATH, --speaker-sockets names a folder of NODE.sock files.'
-const OTHER = 'Other Commands:'
-const GROUPS: Readonly<Record<string, Readonly<Record<string, Entry>>>> = {
+const SOCKETS_NOTE = 'With --cluster folder:PATH, --speaker-sockets names a folder of NODE.sock files.'
+const OTHER_GROUP = 'Other Commands:'
+const GROUPS: Readonly<Record<string, Readonly<Record<string, HelpEntry>>>> = {
   'Inspection Commands:': {
     ui: {
       summary: 'Open a web UI of nodes, pools and Services',
@@ -150,7 +150,7 @@ const GROUPS: Readonly<Record<string, Readonly<Record<string, Entry>>>> = {
       exits: ['success', 'something could not be removed'],
     },
   },
-  [OTHER]: {
+  [OTHER_GROUP]: {
     completion: {
       summary: 'Print a completion script for your shell',
       examples: {
@@ -170,11 +170,11 @@ const GROUPS: Readonly<Record<string, Readonly<Record<string, Entry>>>> = {
 
 export function arrangeHelp(program: Command): void {
   for (const command of program.commands) {
-    const [group = OTHER, entries] = Object.entries(GROUPS).find(([, some]) => command.name() in some) ?? []
+    const [group = OTHER_GROUP, entries] = Object.entries(GROUPS).find(([, groupEntries]) => command.name() in groupEntries) ?? []
     arrangeCommand(command.helpGroup(group), entries?.[command.name()])
   }
   program
-    .commandsGroup(OTHER)
+    .commandsGroup(OTHER_GROUP)
     .helpCommand('help [command]', 'Show the help of a command')
     .showHelpAfterError('(clarion --help lists the commands)')
     .addHelpText('after', '\nUse "clarion COMMAND --help" for the options and exit codes of a command.')
@@ -185,27 +185,27 @@ export function arrangeHelp(program: Command): void {
     })
 }
 
-function arrangeCommand(command: Command, entry: Entry | undefined): void {
+function arrangeCommand(command: Command, entry: HelpEntry | undefined): void {
   const name = command.name()
-  const more = entry === undefined ? [] : [listExamples(entry), listExitCodes(entry)]
-  const files = command.options.some(({ long }) => long === '--filename') ? 'each file or folder needs its own -f; ' : ''
+  const sections = entry === undefined ? [] : [listExamples(entry), listExitCodes(entry)]
+  const filenameHint = command.options.some(({ long }) => long === '--filename') ? 'each file or folder needs its own -f; ' : ''
   command.summary(entry?.summary ?? '')
   if (command.options.some(({ long, hidden }) => long === '--cluster' && !hidden))
-    command.addHelpText('after', entry?.asksSpeakers ? `${FOUND_OPTIONS}\n${SOCKETS_OPTION}` : FOUND_OPTIONS)
-  command.showHelpAfterError(`(${files}clarion ${name} --help lists the options)`).configureHelp({
-    commandDescription: () => [command.createHelp().boxWrap(command.description(), HELP_WIDTH), ...more].join('\n\n'),
+    command.addHelpText('after', entry?.asksSpeakers ? `${DETECTED_OPTIONS_NOTE}\n${SOCKETS_NOTE}` : DETECTED_OPTIONS_NOTE)
+  command.showHelpAfterError(`(${filenameHint}clarion ${name} --help lists the options)`).configureHelp({
+    commandDescription: () => [command.createHelp().boxWrap(command.description(), HELP_WIDTH), ...sections].join('\n\n'),
     groupItems: (_, visible, groupOf) => sortGroups(Map.groupBy(visible, groupOf), [SHARED_OPTIONS]),
   })
 }
 
-function listExamples({ examples }: Entry): string {
+function listExamples({ examples }: HelpEntry): string {
   const commented = Object.entries(examples).map(([comment, line]) => `  # ${comment}\n  ${line}`)
   return `Examples:\n${commented.join('\n\n')}`
 }
 
-function listExitCodes({ exits }: Entry): string {
-  const own = (exits ?? ['success']).map((meaning, code) => `  ${code}  ${meaning}`)
-  return ['Exit codes:', ...own, '  2  the command is mistyped, or cannot read or write what it needs'].join('\n')
+function listExitCodes({ exits }: HelpEntry): string {
+  const codeLines = (exits ?? ['success']).map((meaning, code) => `  ${code}  ${meaning}`)
+  return ['Exit codes:', ...codeLines, '  2  the command is mistyped, or cannot read or write what it needs'].join('\n')
 }
 
 /** Groups that `order` does not name come first. */

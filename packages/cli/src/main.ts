@@ -6,13 +6,14 @@ import { otherProgram } from './programs.ts'
 import { runCommand } from './run.ts'
 
 ignoreDebugSignal()
-const other = otherProgram(process.argv[2])
-if (other === undefined) {
+const programPath = otherProgram(process.argv[2])
+if (programPath === undefined) {
   process.on('uncaughtException', (error) => endAtFault(error, process.stderr, process.exit))
   for (const stream of [process.stdout, process.stderr]) endWithReader(stream, process.exit)
   process.exitCode = await runCommand(process.argv.slice(2), process.env, process.stdout, process.stderr)
   endAfterAnswer(process.stdout, process.stderr, () => process.exit())
 } else {
-  process.argv.splice(1, 2, other) // The demo starts itself again with these words.
-  await import(other)
+  // Make argv look as if that program had been started directly, because the demo uses it to restart itself.
+  process.argv.splice(1, 2, programPath)
+  await import(programPath)
 }

@@ -1,4 +1,4 @@
-/** The command line: words and options in, one answer out. */
+/** Defines all commands with their arguments and options. Their summaries, examples and exit codes are in help.ts. */
 
 import { ADDRESS_STATES } from '@clarion/core'
 import {
@@ -61,7 +61,7 @@ import {
 import { type Answer, FORMATS } from './output/answer.ts'
 import { listPrograms } from './programs.ts'
 
-/** Called with the result of the command. */
+/** Receives the result of a command, to print it and set the exit code. */
 export type Take = (answer: Answer, options: Partial<CommonOptions> & Pick<CommonOptions, 'output'>) => void
 
 interface ConvertOptions extends Pick<CommonOptions, 'output' | 'namespace'> {
@@ -81,22 +81,27 @@ const WITH_BGP: KindsToRead = { also: [...BGP_KINDS, 'ConfigurationState'] }
 
 type Print = (text: string) => void
 
-interface Commands {
+interface CommandContext {
   readonly program: Command
   readonly take: Take
   readonly say: Print
   readonly warn: Print
-  /** On a terminal it replaces the line that it has printed before. */
+  /** Prints a progress line. On a terminal it replaces the previous one. */
   readonly showProgress: Print
 }
 
-/** `say` prints text that is no answer, and `warn` reports progress on standard error. */
-export function makeProgram(take: Take, say: Print = () => {}, warn: Print = () => {}, showProgress: Print = () => {}): Command {
+/** Builds the commander program. `print` writes output other than an Answer to stdout, and `warn` writes to stderr. */
+export function makeProgram(
+  onAnswer: Take,
+  print: Print = () => {},
+  warn: Print = () => {},
+  showProgress: Print = () => {},
+): Command {
   const program = new Command('clarion')
     .description('Inspects and troubleshoots the Clarion load balancer. Only restore, leave and netbox change the cluster.')
     .version(VERSION, '--version')
 
-  const commands: Commands = { program, take, say, warn, showProgress }
+  const commands: CommandContext = { program, take: onAnswer, say: print, warn, showProgress }
   addReportCommands(commands)
   addCheckCommands(commands)
   addUpkeepCommands(commands)
@@ -107,17 +112,17 @@ export function makeProgram(take: Take, say: Print = () => {}, warn: Print = () 
 }
 
 /** Adds the commands that show what the cluster has. */
-function addReportCommands({ program, take, say }: Commands): void {
-  const reading = (name: string) => acceptServiceNamespace(program.command(name))
-  const answering = answerWith(take)
-  addClusterOptions(reading('ui').description('open the web UI: who answers for what, what moved, what waits and why'))
+function addReportCommands({ program, take: onAnswer, say: print }: CommandContext): void {
+  const addCommand = (name: string) => acceptServiceNamespace(program.command(name))
+  const setClusterAction = clusterActionSetter(onAnswer)
+  addClusterOptions(addCommand('ui').description('open the web UI: who answers for what, what moved, what waits and why'))
     .option('--port <port>', 'port of the page on 127.0.0.1 (default: a free one)', parsed(listenPort))
     .option('--view <view>', 'open these filters and details, as the page’s button Share writes them')
     .option('--no-open', 'print the address, and start no browser')
-    .action((options: UiOptions) => runUi(options, say))
+    .action((options: UiOptions) => runUi(options, print))
 
-  answering(
-    reading('explain')
+  setClusterAction(
+    addCommand('explain')
       .description('show why a Service has its address or none, and which node answers')
       .usage('[options] NAME | NAMESPACE/NAME | svc/NAME | ADDRESS[:PORT]')
       .argument('<service...>', 'a Service, or an address')
@@ -125,14 +130,14 @@ function addReportCommands({ program, take, say }: Commands): void {
     runExplain,
     { ...WITH_BGP, mayBeForbidden: true },
   )
-  answering(
-    reading('pools')
+  setClusterAction(
+    addCommand('pools')
       .description('show how full the address pools are; -o wide: also their addresses; -o nftables: rules that answer ping')
       .argument('[name...]', 'only these pools')
       .option(
         '--interface <name>',
         'with -o nftables: where clients’ packets arrive; repeatable (default: the interface of the node’s route to the address)',
-        (name, before?: readonly string[]) => several(parsed(parseInterface)(name), before),
+        (name, before?: readonly string[]) => appendValue(parsed(parseInterface)(name), before),
       ),
     async (connection, { output, namespace, interface: interfaces = [] }: PoolsOptions, names) => {
       const survey = surveyPools(connection, names)
@@ -143,8 +148,8 @@ function addReportCommands({ program, take, say }: Commands): void {
     WITH_STATES,
     [...FORMATS, 'nftables'],
   )
-  answering(
-    reading('addresses')
+  setClusterAction(
+    addCommand('addresses')
       .description('show who has which address, and what is reserved or free; -o csv and -o netbox export it')
       .argument('[pool...]', 'only these pools')
       .addOption(new Option('--state <state>', 'only addresses in this state').choices(ADDRESS_STATES))
@@ -161,16 +166,16 @@ function addReportCommands({ program, take, say }: Commands): void {
     WITH_STATES,
     [...FORMATS, ...SHEET_FORMATS],
   )
-  addCommonOptions(reading('owners').description('show which node answers for each address, since when and why'))
+  addCommonOptions(addCommand('owners').description('show which node answers for each address, since when and why'))
     .option('-w, --watch', 'then show the last moves with their outage, and each change as it happens', false)
     .action(async (options: CommonOptions & { readonly watch: boolean }) => {
-      if (options.watch) return watchOwners(options, say)
+      if (options.watch) return watchOwners(options, print)
       const connection = await connectCluster(options, WITH_STATES)
       const reports = await ownerReports(connection, new Date().toISOString()).finally(connection.close)
-      take({ value: reports, text: (paint) => renderOwners(reports, paint), code: 0 }, { ...options, ...connection.settings })
+      onAnswer({ value: reports, text: (paint) => renderOwners(reports, paint), code: 0 }, { ...options, ...connection.settings })
     })
-  answering(
-    reading('peers')
+  setClusterAction(
+    addCommand('peers')
       .description('show the BGP sessions of each node, why one is down and how to fix it')
       .argument('[name...]', 'only these BGPPeers')
       .addOption(
@@ -189,7 +194,7 @@ function addReportCommands({ program, take, say }: Commands): void {
 }
 
 /** Adds the commands that look for problems. */
-function addCheckCommands({ program, showProgress, take, warn }: Commands): void {
+function addCheckCommands({ program, showProgress, take: onAnswer, warn }: CommandContext): void {
   addCommonOptions(acceptServiceNamespace(program.command('doctor')).alias('status'))
     .description('check the cluster and this machine, and connect to Services; -o wide shows all findings')
     .argument('[address...]', 'addresses to test by ARP (IPv4), ping and connections (default: those of the cluster)')
@@ -202,7 +207,7 @@ function addCheckCommands({ program, showProgress, take, warn }: Commands): void
     .action(async (addresses: readonly string[], options: DoctorOptions) => {
       const examination = await runDoctor(addresses, options, warn, showProgress)
       const code = examination.findings.some(isProblem) ? 1 : 0
-      take(
+      onAnswer(
         {
           value: examination,
           text: (paint) => renderFindings(examination, options.output === 'wide', paint),
@@ -220,7 +225,7 @@ function addCheckCommands({ program, showProgress, take, warn }: Commands): void
     .option(
       '-f, --filename <path>',
       'manifests to add to those of the cluster: file, folder, or - for standard input; repeatable',
-      several,
+      appendValue,
     )
     .option('--prune', 'assume that pools and advertisements that are not in the manifests are deleted', false)
     .option('--offline', 'check the manifests alone, without a cluster', false)
@@ -241,11 +246,11 @@ function addCheckCommands({ program, showProgress, take, warn }: Commands): void
     .action(async (options: PlanOptions & NodeFailureOptions) => {
       if (options.nodeFailure !== undefined) {
         const connection = await connectCluster(options, { ...WITH_BGP, mayMiss: ['AddressClaim'] })
-        return take(await planNodeFailure(connection, options).finally(connection.close), options)
+        return onAnswer(await planNodeFailure(connection, options).finally(connection.close), options)
       }
-      if (options.kustomization || options.snapshot) return take(await printMigrationFile(options), options)
+      if (options.kustomization || options.snapshot) return onAnswer(await printMigrationFile(options), options)
       const report = await planManifests(options)
-      take(
+      onAnswer(
         { value: report, text: (paint) => renderPlan(report, paint), code: isFailure(report, options.strict) ? 1 : 0 },
         options,
       )
@@ -256,8 +261,8 @@ const migrationOption = (flags: string, about: string): Option =>
   new Option(flags, about).conflicts(['filename', 'prune', 'offline', 'nodeFailure'])
 
 /** Adds the commands that write to the cluster or to a file. */
-function addUpkeepCommands({ program, take, warn }: Commands): void {
-  const answering = answerWith(take)
+function addUpkeepCommands({ program, take: onAnswer, warn }: CommandContext): void {
+  const setClusterAction = clusterActionSetter(onAnswer)
   addCommonOptions(
     program
       .command('backup')
@@ -265,11 +270,11 @@ function addUpkeepCommands({ program, take, warn }: Commands): void {
       .argument('<file>', 'it is replaced only by a complete backup, and only you can read it; - prints the backup')
       .option('--secrets', 'also save the Secrets that BGPPeers name', false),
   ).action(async (file: string, options: BackupOptions) => {
-    // The text of a backup is YAML already, with the quotes that kubectl needs.
+    // With `-o yaml`, print the backup's own text: that is YAML already, and has the quotes that kubectl needs.
     const output = file === '-' && options.output === 'yaml' ? 'table' : options.output
-    take(await backUp(file, options, warn), { ...options, output })
+    onAnswer(await backUp(file, options, warn), { ...options, output })
   })
-  answering(
+  setClusterAction(
     program
       .command('restore')
       .description('create the objects of a backup that are missing')
@@ -286,7 +291,7 @@ function addUpkeepCommands({ program, take, warn }: Commands): void {
       return { value: report, text: () => renderRestore(report), code: isRestored(report) ? 0 : 1 }
     },
   )
-  answering(
+  setClusterAction(
     program
       .command('leave')
       .description('remove Clarion’s conditions, annotations and AddressClaims; Services keep their addresses')
@@ -296,7 +301,7 @@ function addUpkeepCommands({ program, take, warn }: Commands): void {
       const report = await leaveCluster(connection, options)
       return { value: report, text: () => renderLeave(report), code: report.failures.length === 0 ? 0 : 1 }
     },
-    // A tool that prunes has deleted the CRDs by now.
+    // These CRDs may be gone, because Helm or a GitOps tool can delete them before `leave` runs.
     { mayMiss: ['AddressClaim', 'IPAddressPool', 'L2Advertisement'] },
   )
   addCommonOptions(
@@ -310,7 +315,7 @@ function addUpkeepCommands({ program, take, warn }: Commands): void {
     )
     .action(async (options: DiagnoseOptions) => {
       const report = await diagnose(options)
-      take({ value: report, text: () => renderDiagnosis(report), code: 0 }, options)
+      onAnswer({ value: report, text: () => renderDiagnosis(report), code: 0 }, options)
     })
   addCommonOptions(
     program
@@ -326,45 +331,50 @@ function addUpkeepCommands({ program, take, warn }: Commands): void {
       .option('--adopt <id>', 'take over the records of the cluster that this one replaces', parsed(parseClusterId)),
   ).action(async (pools: readonly string[], options: NetBoxOptions) => {
     const pass = await runNetBox(pools, options)
-    take({ value: pass, text: () => renderPass(pass), code: pass.conflicts.length > 0 ? 1 : 0 }, options)
+    onAnswer({ value: pass, text: () => renderPass(pass), code: pass.conflicts.length > 0 ? 1 : 0 }, options)
     if (pass.failures.length > 0) throw new CommandRefused(pass.failures.join('\n'))
   })
 }
 
-function addToolCommands({ program, take, say, warn }: Commands): void {
+function addToolCommands({ program, take: onAnswer, say: print, warn }: CommandContext): void {
   program
     .command('convert')
     .description('convert pools and BGP peers of other load balancers to objects of metallb.io')
-    .requiredOption('-f, --filename <path>', 'their objects: file, folder, or - for standard input; repeatable', several)
+    .requiredOption('-f, --filename <path>', 'their objects: file, folder, or - for standard input; repeatable', appendValue)
     .addOption(new Option('-o, --output <format>', 'output format').choices(FORMATS).default('table'))
     .option('-n, --namespace <name>', 'Clarion’s namespace', 'metallb-system')
     .action(async (options: ConvertOptions) => {
       const { filename, namespace } = options
       const conversion = convert(objectsOf(await readFiles(filename)), namespace)
       const code = conversion.refusals.length > 0 ? 1 : 0
-      take({ value: conversion, text: () => renderConversion(conversion), code, isVerbatim: true }, options)
-      // The manifest usually goes into a file, whose comments nobody sees. A report has them as fields.
+      onAnswer({ value: conversion, text: () => renderConversion(conversion), code, isVerbatim: true }, options)
+      // The YAML usually goes into a file, where nobody sees its comments, so stderr repeats them. `-o json|yaml` has them as
+      // fields.
       if (options.output !== 'json' && options.output !== 'yaml') warn(listRemarks(conversion).join(''))
     })
   program
     .command('completion')
     .description('print a completion script for your shell: source <(clarion completion bash)')
     .addArgument(new Argument('<shell>').choices(SHELLS))
-    .action((shell: Shell) => say(completion(program, shell)))
+    .action((shell: Shell) => print(completion(program, shell)))
   addClusterOptions(
     acceptServiceNamespace(program.command('names', { hidden: true })).addArgument(new Argument('<kind>').choices(NAME_KINDS)),
-  ).action(async (kind: NameKind, options: CommonOptions) => say(await listNames(kind, options)))
+  ).action(async (kind: NameKind, options: CommonOptions) => print(await listNames(kind, options)))
   // An alias or a script may give every command these options, but they have no effect here.
   const version = addClusterOptions(program.command('version').description('print the version of this command'))
   for (const option of version.options) option.hideHelp()
-  version.action(() => say(`${VERSION}\n`))
+  version.action(() => print(`${VERSION}\n`))
 }
 
-const several = (path: string, before: readonly string[] = []): readonly string[] => [...before, path]
+/** Collects the values of a repeatable option. */
+const appendValue = (value: string, before: readonly string[] = []): readonly string[] => [...before, value]
 
-/** Returns a function that gives a command its action: it reads the cluster, and answers. */
-const answerWith =
-  (take: Take) =>
+/**
+ * Returns a function that gives a command the shared options and an action. The action connects to the cluster, runs `work` with
+ * the command's arguments, passes on its Answer, and disconnects.
+ */
+const clusterActionSetter =
+  (onAnswer: Take) =>
   <O extends CommonOptions>(
     command: Command,
     work: (connection: ClusterConnection, options: O, words: readonly string[]) => Promise<Answer>,
@@ -377,8 +387,8 @@ const answerWith =
       const options = self.opts<O>()
       const connection = await connectCluster(options, kinds)
       try {
-        const settled = { ...options, ...connection.settings }
-        take(await work(connection, settled, self.processedArgs.flat()), settled)
+        const effectiveOptions = { ...options, ...connection.settings }
+        onAnswer(await work(connection, effectiveOptions, self.processedArgs.flat()), effectiveOptions)
       } finally {
         connection.close()
       }

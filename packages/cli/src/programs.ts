@@ -1,4 +1,4 @@
-/** The other programs of Clarion, if they lie beside the command line: `clarion controller` is the controller, with the words that follow. */
+/** Lets `clarion controller`, `clarion speaker` and `clarion demo` start those programs, if their bundles lie beside this one. */
 import { existsSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { CommandRefused } from '@clarion/program'
@@ -22,19 +22,19 @@ const PROGRAMS: ReadonlyMap<string, OtherProgram> = new Map([
 ])
 
 const pathOf = ({ file }: OtherProgram): string => fileURLToPath(new URL(`./${file}`, import.meta.url))
-const isThere = (program: OtherProgram): boolean => existsSync(pathOf(program))
+const isInstalled = (program: OtherProgram): boolean => existsSync(pathOf(program))
 
-/** The module to run instead of the command line. */
-export function otherProgram(word: string | undefined): string | undefined {
-  const program = PROGRAMS.get(word ?? '')
-  return program !== undefined && process.platform === 'linux' && isThere(program) ? pathOf(program) : undefined
+/** Returns the path of the program that the first argument names, or undefined if it names none that can run here. */
+export function otherProgram(firstArgument: string | undefined): string | undefined {
+  const program = PROGRAMS.get(firstArgument ?? '')
+  return program !== undefined && process.platform === 'linux' && isInstalled(program) ? pathOf(program) : undefined
 }
 
-/** For --help and completion: they are started before the command line reads its words. */
+/** Registers the programs for --help and completion. On Linux they need no action, because main.ts starts them before parsing. */
 export function listPrograms(program: Command): void {
   for (const [name, other] of PROGRAMS) {
     if (process.platform !== 'linux') refuseWithoutLinux(program.command(name, { hidden: true }))
-    else if (isThere(other)) program.command(name).description(other.about)
+    else if (isInstalled(other)) program.command(name).description(other.about)
   }
 }
 

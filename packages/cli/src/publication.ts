@@ -1,4 +1,4 @@
-/** Where this release is published. `npm run release -- --url` writes that into the bundle, and a build in a checkout has none. */
+/** `npm run release -- --url` replaces this with the location of the published release. Other builds leave it undefined. */
 declare const PUBLISHED_AT: Publication | undefined
 
 export interface Publication {

@@ -10,34 +10,43 @@ import { MANUAL_HINT } from './publication.ts'
 
 const CLEAR_LINE = '\r\u001b[K'
 
-interface Out {
+interface OutputStream {
   readonly isTTY?: boolean
   readonly columns?: number
   write(text: string): unknown
 }
 
-/** One command from its words to its exit code. A refusal is one sentence on `stderr`. */
-export async function runCommand(argv: readonly string[], env: NodeJS.ProcessEnv, stdout: Out, stderr: Out): Promise<number> {
-  const [out, complaints] = [guarded(stdout), guarded(stderr)]
+/** Runs one command, and returns its exit code. A CommandRefused is printed to `stderr` without a stack trace. */
+export async function runCommand(
+  argv: readonly string[],
+  env: NodeJS.ProcessEnv,
+  stdout: OutputStream,
+  stderr: OutputStream,
+): Promise<number> {
+  const [out, err] = [sanitized(stdout), sanitized(stderr)]
   let code: number = 0
-  let chosen: OptionValues = {}
+  let commandOptions: OptionValues = {}
   const program = makeProgram(
     (answer: Answer, options) => {
       const { output } = options
       code = answer.code
-      const text = printed(aimAnswer(answer, commandsAt(options)), output, paintFor(stdout.isTTY === true, env, stdout.columns))
+      const text = printed(
+        withClusterOptions(answer, commandsAt(options)),
+        output,
+        paintFor(stdout.isTTY === true, env, stdout.columns),
+      )
       out.write(text)
-      if (output !== 'json' && output !== 'yaml') pointToManual(text, complaints)
+      if (output !== 'json' && output !== 'yaml') pointToManual(text, err)
     },
     (text) => out.write(text),
-    (text) => complaints.write(text),
+    (text) => err.write(text),
     (line) => stderr.isTTY && env.TERM !== 'dumb' && stderr.write(CLEAR_LINE + forTerminal(line, false)),
   )
   program.hook('preAction', (_, command) => {
-    chosen = command.opts()
+    commandOptions = command.opts()
   })
-  forAll(program, (command) =>
-    command.exitOverride().configureOutput({ writeOut: (text) => out.write(text), writeErr: (text) => complaints.write(text) }),
+  forEachCommand(program, (command) =>
+    command.exitOverride().configureOutput({ writeOut: (text) => out.write(text), writeErr: (text) => err.write(text) }),
   )
   try {
     await program.parseAsync(moveOptionsBehindCommand(argv), { from: 'user' })
@@ -45,25 +54,30 @@ export async function runCommand(argv: readonly string[], env: NodeJS.ProcessEnv
   } catch (error) {
     if (error instanceof CommanderError) return error.exitCode === 0 ? 0 : 2
     if (!(error instanceof CommandRefused)) throw error
-    // Only the cluster is repeated, because a wrong namespace or class may be the reason for the refusal.
-    complaints.write(`clarion: ${commandsAt({ ...chosen, given: new Set() }).aim(error.message)}\n`)
-    pointToManual(error.message, complaints)
+    // Suggested commands get the cluster's options, but not -n or --lb-class, because those may have caused the refusal.
+    err.write(`clarion: ${commandsAt({ ...commandOptions, given: new Set() }).aim(error.message)}\n`)
+    pointToManual(error.message, err)
     return error.code
   }
 }
 
-const aimAnswer = (answer: Answer, { aim, aimAll }: ClusterCommands): Answer =>
+const withClusterOptions = (answer: Answer, { aim, aimAll }: ClusterCommands): Answer =>
   answer.isVerbatim ? answer : { ...answer, value: aimAll(answer.value), text: (paint) => aim(answer.text(paint)) }
 
-/** The user of a published release has no folder docs. */
-function pointToManual(text: string, to: Out): void {
-  if (MANUAL_HINT !== undefined && /\bdocs\/\S+\.md/.test(text)) to.write(`${MANUAL_HINT}\n`)
+/** Prints the manual's URL if the text cites a page in docs/, because the user of a published release has no such folder. */
+function pointToManual(text: string, stream: OutputStream): void {
+  if (MANUAL_HINT !== undefined && /\bdocs\/\S+\.md/.test(text)) stream.write(`${MANUAL_HINT}\n`)
 }
 
-/** All text passes here, because any of it may quote an object that somebody else wrote. */
-const guarded = (to: Out): Out => ({ write: (text) => to.write(forTerminal(text, to.isTTY === true)) })
+/** Wraps a stream so that its text is made safe for a terminal. Any output may quote an object that somebody else wrote. */
+const sanitized = (stream: OutputStream): OutputStream => ({
+  write: (text) => stream.write(forTerminal(text, stream.isTTY === true)),
+})
 
-function forAll(command: ReturnType<typeof makeProgram>, set: (command: ReturnType<typeof makeProgram>) => void): void {
-  set(command)
-  for (const child of command.commands) forAll(child, set)
+function forEachCommand(
+  command: ReturnType<typeof makeProgram>,
+  configure: (command: ReturnType<typeof makeProgram>) => void,
+): void {
+  configure(command)
+  for (const child of command.commands) forEachCommand(child, configure)
 }

@@ -1,4 +1,7 @@
-/** `clarion addresses`: who has which address, and what is free. */
+/**
+ * `clarion addresses` lists who has which address, and what is free. Each entry is a "stretch": consecutive addresses in the same
+ * state.
+ */
 import {
   type AddressIndex,
   type AddressUse,
@@ -29,16 +32,18 @@ export const SHEET_FORMATS = ['csv', 'netbox'] as const
 export const MAX_LISTED = 65_536
 
 export interface AddressFilter {
+  /** The names of the pools to list. An empty list means all pools. */
   readonly pools: readonly string[]
   readonly serviceNamespace?: string | undefined
   readonly state?: AddressUse | undefined
-  /** Only so many free addresses are listed, one by one. */
+  /** If set, the list has only this many free addresses, each in its own row. */
   readonly free?: number | undefined
 }
 
-/** `-o json` prints it. */
+/** The output of `clarion addresses -o json`. */
 export interface AddressReport {
   readonly addresses: readonly AddressRow[]
+  /** Explains the release hold, if the controller is blocking a mass release. */
   readonly held: Reason | null
   readonly notes: readonly string[]
 }
@@ -51,14 +56,14 @@ export function listAddresses(connection: ClusterConnection, filter: AddressFilt
   const { pools: names, serviceNamespace, state, free } = filter
   const survey = surveyPools(connection, names)
   const labels = connection.facts.namespaces.get(serviceNamespace ?? '')
-  const all = listStretches(survey).filter(
+  const stretches = listStretches(survey).filter(
     (entry) =>
       (state === undefined || entry.stretch.state === state) &&
-      (serviceNamespace === undefined || concerns(entry, serviceNamespace, labels ?? new Map())),
+      (serviceNamespace === undefined || isUsableByNamespace(entry, serviceNamespace, labels ?? new Map())),
   )
   const { held, notes } = survey
-  if (free === undefined) return { entries: all, held, notes }
-  const entries = [...expand(listOffered(all, survey.index, filter)).take(free)]
+  if (free === undefined) return { entries: stretches, held, notes }
+  const entries = [...splitIntoAddresses(listOffered(stretches, survey.index, filter)).take(free)]
   return {
     entries,
     held,
@@ -66,20 +71,29 @@ export function listAddresses(connection: ClusterConnection, filter: AddressFilt
   }
 }
 
-/** The stretches from which a new Service would be served, in the order of the pools. */
+/**
+ * Returns the stretches from which a new Service would get its address, in the order of the pools. If reservations are bound to
+ * the Service's namespace, only their addresses count.
+ */
 function listOffered(
-  all: readonly PlannedAddress[],
+  stretches: readonly PlannedAddress[],
   index: AddressIndex,
   { pools, serviceNamespace }: AddressFilter,
 ): readonly PlannedAddress[] {
-  const ofTeam = index.constraints.reserved
+  const ownReservations = index.constraints.reserved
     .boundTo(serviceNamespace ?? '')
     .filter(({ expires = Infinity }) => expires > Date.now())
-  const inRange = all.filter(({ stretch }) => ofTeam.some((reservation) => reservation === stretch.reservation))
-  if (inRange.length > 0) return inRange.filter(({ stretch }) => stretch.state === 'reserved')
+  const ownStretches = stretches.filter(({ stretch }) =>
+    ownReservations.some((reservation) => reservation === stretch.reservation),
+  )
+  if (ownStretches.length > 0) return ownStretches.filter(({ stretch }) => stretch.state === 'reserved')
+  // "Pinned" pools are restricted to some namespaces or Services, and "open" ones are not.
   const { pinned = [], open = [] } = index.pools ?? {}
-  const order = pools.length > 0 ? pools : [...(serviceNamespace === undefined ? [] : pinned), ...open].map(({ name }) => name)
-  return [...new Set(order)].flatMap((name) => all.filter(({ pool, stretch }) => pool?.name === name && stretch.state === 'free'))
+  const poolOrder =
+    pools.length > 0 ? pools : [...(serviceNamespace === undefined ? [] : pinned), ...open].map(({ name }) => name)
+  return [...new Set(poolOrder)].flatMap((name) =>
+    stretches.filter(({ pool, stretch }) => pool?.name === name && stretch.state === 'free'),
+  )
 }
 
 export function listStretches({ plan }: Pick<PoolSurvey, 'plan'>): readonly PlannedAddress[] {
@@ -92,14 +106,14 @@ export function listStretches({ plan }: Pick<PoolSurvey, 'plan'>): readonly Plan
 }
 
 /** Whether the namespace has the addresses, or may get them. */
-function concerns({ pool, stretch }: PlannedAddress, namespace: string, labels: ReadonlyMap<string, string>): boolean {
+function isUsableByNamespace({ pool, stretch }: PlannedAddress, namespace: string, labels: ReadonlyMap<string, string>): boolean {
   const { state, services, reservation } = stretch
   if (state === 'used' || state === 'cool-down') return services.some((key) => key.startsWith(`${namespace}/`))
   if (pool === undefined || whyNotForNamespace(pool, namespace, labels) !== undefined) return false
   return reservation === undefined ? state === 'free' : isForNamespace(reservation, namespace, labels)
 }
 
-function* expand(entries: readonly PlannedAddress[]): Generator<PlannedAddress> {
+function* splitIntoAddresses(entries: readonly PlannedAddress[]): Generator<PlannedAddress> {
   for (const { pool, stretch } of entries) {
     if (pool === undefined) yield { pool, stretch }
     else for (const ip of addressesOfStretch(stretch, pool)) yield { pool, stretch: { ...stretch, ...spanOf(ip), size: 1n } }
@@ -143,32 +157,37 @@ function renderSheet({ entries }: AddressList): string {
 }
 
 const NETBOX_STATUS: Partial<Record<AddressUse, string>> = { used: 'active', reserved: 'reserved', 'cool-down': 'deprecated' }
-const LONGEST_DESCRIPTION = 200
+const MAX_DESCRIPTION_CHARS = 200
 
 /**
- * NetBox imports one address in a row, with a mask. A free address has no record there, and an excluded one belongs to another machine,
- * which has its own.
+ * Renders CSV for NetBox's import, which needs one row per address, with a prefix length. Free addresses have no record in
+ * NetBox. Excluded ones are omitted too, because they belong to other machines, which have their own records.
  */
 function renderForNetBox({ entries }: AddressList): string {
   const recorded = entries.filter(({ stretch }) => stretch.state in NETBOX_STATUS)
   if (recorded.reduce((sum, { stretch }) => sum + stretch.size, 0n) > MAX_LISTED)
     throw new CommandRefused(`NetBox needs a row for each address, and there are more than ${MAX_LISTED}. Add --state used.`)
-  const rows = Array.from(expand(recorded), (entry) => {
+  const rows = Array.from(splitIntoAddresses(recorded), (entry) => {
     const row = toAddressRow(entry)
     const description = [...row.services, describeRow(row)].filter((part) => part !== '').join(', ')
     const address = `${row.first}/${BITS[entry.stretch.family]}`
-    return [address, NETBOX_STATUS[row.state] ?? '', 'vip', description.slice(0, LONGEST_DESCRIPTION)]
+    return [address, NETBOX_STATUS[row.state] ?? '', 'vip', description.slice(0, MAX_DESCRIPTION_CHARS)]
   })
   return toCsv([['address', 'status', 'role', 'description'], ...rows])
 }
 
-/** A spreadsheet runs a cell that begins with one of these signs, also in quotes. After an apostrophe it is text. */
-const FORMULA = /^\s*[=+\-@]/
+/**
+ * A spreadsheet runs a cell that begins with one of these signs as a formula, even in quotes. A leading apostrophe prevents that.
+ */
+const FORMULA_START = /^\s*[=+\-@]/
 
-/** RFC 4180, with the line ends of Unix. Some spreadsheets split at semicolons and tabs too, so these are quoted. */
+/**
+ * Formats CSV as in RFC 4180, but with Unix line ends. Some spreadsheets also split at semicolons and tabs, so cells with a
+ * semicolon are quoted, and control characters become spaces.
+ */
 export function toCsv(rows: readonly (readonly string[])[]): string {
   const toCell = (value: string) => {
-    const text = value.replace(/\p{Cc}/gu, ' ').replace(FORMULA, "'$&")
+    const text = value.replace(/\p{Cc}/gu, ' ').replace(FORMULA_START, "'$&")
     return /[",;]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text
   }
   return rows.map((row) => `${row.map(toCell).join(',')}\n`).join('')

@@ -25,12 +25,13 @@ import { PLAIN } from '../output/paint.ts'
 import { commandsAt } from '../output/shell.ts'
 import { renderOwners } from './owners.ts'
 
-/** The reports of several speakers about one move arrive within this time. */
+/** After a change, the output waits this long, so that the reports of several speakers about one move appear together. */
 const GATHER_MS = 200
 
 export type OwnersEvent = {
   readonly at: string
-} /** All rows of one address of a Service. None: the Service no longer has it. */ & (
+} & // An address event has all owners of one address of a Service. An empty list means that the Service has released it.
+(
   | { readonly type: 'address'; readonly address: string; readonly service: string; readonly owners: readonly OwnerReport[] }
   | { readonly type: 'node'; readonly node: string; readonly lost: boolean }
   | ({ readonly type: 'move' } & Move)
@@ -40,8 +41,8 @@ export type OwnersEvent = {
 /** Runs until a signal ends the process. */
 export async function watchOwners(options: CommonOptions, write: (text: string) => void): Promise<never> {
   const { output } = options
-  let changed = Promise.withResolvers<void>()
-  const onChange = (): void => changed.resolve()
+  let nextChange = Promise.withResolvers<void>()
+  const onChange = (): void => nextChange.resolve()
   const connection = await followCluster(options, onChange)
   const unreadServices = connection.unread.get('Service')
   if (unreadServices !== undefined) {
@@ -54,16 +55,16 @@ export async function watchOwners(options: CommonOptions, write: (text: string) 
   try {
     await feed.ready
     for (let isFirst = true; ; isFirst = false) {
-      changed = Promise.withResolvers()
-      const [all, at] = [feed.report(), new Date().toISOString()]
-      const report = { ...all, owners: all.owners.filter((owner) => isInScope(owner, connection)) }
+      nextChange = Promise.withResolvers()
+      const [fullReport, at] = [feed.report(), new Date().toISOString()]
+      const report = { ...fullReport, owners: fullReport.owners.filter((owner) => isInScope(owner, connection)) }
       const isBlind = !report.isLive && cannotSeeOwners(connection)
       const events = aimAll(findEvents(report, listClusterNotes(connection), at))
       const hasTable = isFirst && (output === 'table' || output === 'wide')
       if (hasTable)
         write(`${aim(renderOwners({ cluster: connection.name, at, owners: report.owners, notes: [], isBlind }, PLAIN))}\n`)
       for (const event of events) if (!(hasTable && event.type === 'address')) write(printEvent(event, output))
-      await changed.promise
+      await nextChange.promise
       await sleep(GATHER_MS)
     }
   } finally {
@@ -75,29 +76,30 @@ export async function watchOwners(options: CommonOptions, write: (text: string) 
 function listClusterNotes({ away, unread, facts, installation }: LiveConnection): readonly string[] {
   if (away !== undefined) return [away]
   const isNeeded = (kind: string) => ['Service', 'Pod', 'ServiceL2Status'].includes(kind)
-  const kinds = [...unread.values()].filter((failure) => isNeeded(failure.unread) || failure.why === 'Unavailable')
+  const failures = [...unread.values()].filter((failure) => isNeeded(failure.unread) || failure.why === 'Unavailable')
   return [
-    ...kinds.map((failure) => whyUnread(failure, installation)),
+    ...failures.map((failure) => whyUnread(failure, installation)),
     ...facts.faults.map(({ where, message }) => `${where}: ${message}`),
   ]
 }
 
 /** Returns a function that lists what has changed since its last call. */
 export function trackEvents(): (report: SpeakersReport, notes: readonly string[], at: string) => readonly OwnersEvent[] {
-  let known: ReadonlyMap<string, OwnersEvent> = new Map()
+  let lastEvents: ReadonlyMap<string, OwnersEvent> = new Map()
   return (report, notes, at) => {
-    const [before, now] = [known, listPresent(report, notes, at)]
-    known = now
-    const ended = [...before].flatMap(([key, event]) => (now.has(key) ? [] : (endEvent(event, at) ?? [])))
-    const changed = [...now].flatMap(([key, event]) => {
-      const former = before.get(key)
-      return former !== undefined && describeEvent(former) === describeEvent(event) ? [] : event
+    const [before, current] = [lastEvents, stateAsEvents(report, notes, at)]
+    lastEvents = current
+    const ended = [...before].flatMap(([key, event]) => (current.has(key) ? [] : (toEndingEvent(event, at) ?? [])))
+    const changed = [...current].flatMap(([key, event]) => {
+      const previous = before.get(key)
+      return previous !== undefined && describeEvent(previous) === describeEvent(event) ? [] : event
     })
     return [...ended, ...changed]
   }
 }
 
-function listPresent(report: SpeakersReport, clusterNotes: readonly string[], at: string): ReadonlyMap<string, OwnersEvent> {
+/** Expresses the current state as events. Each key names the event's subject, so that two states can be compared. */
+function stateAsEvents(report: SpeakersReport, clusterNotes: readonly string[], at: string): ReadonlyMap<string, OwnersEvent> {
   const events = new Map<string, OwnersEvent>()
   for (const { name: node, lost } of report.nodes)
     if (lost !== null) events.set(`node ${node}`, { type: 'node', at: lost.since ?? at, node, lost: true })
@@ -112,12 +114,13 @@ function listPresent(report: SpeakersReport, clusterNotes: readonly string[], at
   ])
   const addNote = (subject: string, note: string) => events.set(`note ${subject}`, { type: 'note', at, note, over: false })
   for (const note of clusterNotes) addNote(note, note)
-  // A note about speakers is not over when only its details change, which follow the colon.
+  // A speaker's note is keyed by the text before its colon. Otherwise each change of its details would report the note as over.
   for (const note of [...troubles, ...silenceNotes(report.silent), ...report.notes]) addNote(note.replace(/: .*/s, ''), note)
   return events
 }
 
-function endEvent(event: OwnersEvent, at: string): OwnersEvent | undefined {
+/** Returns the event to print when a subject has disappeared from the state. A move that leaves the history needs none. */
+function toEndingEvent(event: OwnersEvent, at: string): OwnersEvent | undefined {
   if (event.type === 'address') return { ...event, at, owners: [] }
   if (event.type === 'node') return { ...event, at, lost: false }
   return event.type === 'note' ? { ...event, at, over: true } : undefined

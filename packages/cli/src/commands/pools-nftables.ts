@@ -14,10 +14,14 @@ export function parseInterface(name: string): string {
   return name
 }
 
-/** The text has addresses and `interfaces`, and no other word from outside. nft loads a file in one transaction. */
+/**
+ * Renders the rules. Only addresses and the validated `interfaces` are inserted, so no object can inject a rule. The file
+ * creates, deletes and redefines the table, which nft does in one transaction.
+ */
 export function renderNftables(plan: AddressPlan, interfaces: readonly string[]): string {
   const spans = listAssignable(plan)
-  // A pod's packet never returns to its pod, so this test needs no names, and spares the pods of every CNI.
+  // By default, match packets that would leave by the interface on which they arrived. A pod's own packets never do, so this
+  // spares the pods of every CNI without knowing their interfaces.
   const fromOutside =
     interfaces.length === 0 ? 'fib daddr . iif oif exists' : `iifname { ${interfaces.map((name) => `"${name}"`).join(', ')} }`
   const stray = `fib daddr type unicast ${fromOutside}`
@@ -43,14 +47,16 @@ ${renderSet('ipv6', spans)}
 `
 }
 
-/** Excluded addresses and those of nodes and pods belong to other machines, and a node may be on the way to them. */
+/**
+ * Returns the pools' ranges without excluded addresses and those of nodes and pods. A node may have to forward packets to those.
+ */
 function listAssignable({ pools }: AddressPlan): readonly Span[] {
   const ranges = pools.flatMap((pool) => pool.ranges)
   const foreign = ranges.flatMap(({ stretches }) => stretches.filter(({ state }) => state === 'excluded' || state === 'cluster'))
   return subtractSpans(joinSpans(ranges), foreign)
 }
 
-/** nft refuses an empty list of elements. */
+/** Renders the set of one family. An empty set has no `elements`, because nft refuses an empty list. */
 function renderSet(family: Family, spans: readonly Span[]): string {
   const elements = spans.filter((span) => span.family === family).map((span) => `      ${spanText(span)},`)
   return [

@@ -1,4 +1,4 @@
-/** The use of each pool, and the holders of its addresses, as a value. `-o json` prints it. */
+/** `clarion pools` reports how full each pool is, and who holds its addresses. `-o json` prints PoolReports. */
 import { compareIps, type PoolPlan, type Stretch } from '@clarion/core'
 import {
   type AddressRow,
@@ -23,23 +23,23 @@ export interface PoolReports {
   readonly plan: readonly AddressRow[]
   /** A mass release that waits for its confirmation. */
   readonly held: Reason | null
-  /** Objects that cannot be read: a missing pool may be among them. */
+  /** Remarks on the report, such as objects that cannot be read. A missing pool may be one of those. */
   readonly notes: readonly string[]
 }
 
 export interface PoolReport {
   readonly pool: string
-  /** CIDRs. */
+  /** The pool's addresses as CIDRs. */
   readonly addresses: readonly string[]
   /** The entries of spec.addresses as they were typed. */
   readonly ranges: readonly string[]
   readonly autoAssign: boolean
-  /** Pinned to namespaces or Services. */
+  /** Whether spec.serviceAllocation restricts ("pins") the pool to some namespaces or Services. */
   readonly pinned: boolean
-  /** The namespaces and Services that it is pinned to. */
+  /** The namespaces and Services that the pool is pinned to. */
   readonly for: readonly string[]
   readonly families: readonly FamilyReport[]
-  /** In order of address. */
+  /** The addresses in use or in cooldown, in ascending order. */
   readonly holders: readonly HolderReport[]
 }
 
@@ -47,20 +47,23 @@ export interface FamilyReport {
   readonly family: Family
   readonly size: Count
   readonly used: Count
-  /** Part of the used ones: being released. */
+  /** The number of addresses that are being released. They also count as `used`. */
   readonly releasing: Count
-  /** Released and kept for the former Service: others get them last, or never in strict mode. */
+  /**
+   * Addresses in cooldown, which are kept for their former Service. Others get them last, or not at all if the cooldown is
+   * strict.
+   */
   readonly resting: Count
-  /** Reserved or excluded, and not used. */
+  /** Addresses that are reserved or excluded, and not in use. */
   readonly reserved: Count
-  /** Available to every Service; in the end also addresses in cooldown, unless the cooldown is strict. */
+  /** Addresses that are neither `used` nor `reserved`. Those in cooldown count as free, unless the cooldown is strict. */
   readonly free: Count
 }
 
 export interface HolderReport {
   readonly address: string
   readonly services: readonly string[]
-  /** Claimed, Releasing; Resting: for this Service; Shown: only a status has it, and no claim. */
+  /** Resting: the address is in cooldown for this Service. Shown: a Service's status has it, but there is no AddressClaim. */
   readonly state: 'Claimed' | 'Releasing' | 'Resting' | 'Shown'
   /** The end of the cool-down. */
   readonly until?: string
@@ -70,23 +73,23 @@ export function poolReports({ plan, held, notes }: PoolSurvey): PoolReports {
   return { pools: plan.pools.map(reportPool), plan: listStretches({ plan }).map(toAddressRow), held, notes }
 }
 
-/** The status of a pool has no larger number. */
+/** Counts are capped at the largest int64, as in the status of a pool. */
 const MAX_COUNT = 2n ** 63n - 1n
 const capCount = (n: bigint): bigint => (n < MAX_COUNT ? n : MAX_COUNT)
 
-function reportPool({ view, ranges, counts }: PoolPlan): PoolReport {
+function reportPool({ view: pool, ranges, counts }: PoolPlan): PoolReport {
   const stretches = ranges.flatMap((range) => range.stretches)
   return {
-    pool: view.name,
-    addresses: view.cidrs.map(cidrText),
-    ranges: view.written,
-    autoAssign: view.autoAssign,
-    pinned: view.allocation !== undefined,
-    for: listTeams(view),
+    pool: pool.name,
+    addresses: pool.cidrs.map(cidrText),
+    ranges: pool.written,
+    autoAssign: pool.autoAssign,
+    pinned: pool.allocation !== undefined,
+    for: listTeams(pool),
     families: Array.from(counts, ([family, count]) => {
       const size = Object.values(count).reduce((sum, n) => sum + n)
       const reserved = count.reserved + count.excluded
-      const taken = count.used + (view.cooldown?.strict ? count['cool-down'] : 0n)
+      const taken = count.used + (pool.cooldown?.strict ? count['cool-down'] : 0n)
       return {
         family,
         size: toCount(capCount(size)),
@@ -111,10 +114,10 @@ function reportHolder(stretch: Stretch): readonly (HolderReport & { readonly add
 
 const isReleasing = ({ holding }: Stretch): boolean => holding?.claim?.phase === 'Releasing'
 
-const BAR = 10
-const MUCH_PERCENT = 90 // from here on it is printed in red
+const BAR_WIDTH = 10
+const RED_FROM_PERCENT = 90
 
-/** A table with a bar for each pool; `wide` adds the addresses. `namespace`: Clarion's. */
+/** Renders a table with a usage bar for each pool. `wide` adds the addresses, and `namespace` is Clarion's. */
 export function renderPools({ pools, plan, held, notes }: PoolReports, wide: boolean, namespace: string, paint: Paint): string {
   return [
     renderHeldRelease(held),
@@ -130,22 +133,25 @@ function tabulatePools(reports: readonly PoolReport[], wide: boolean, paint: Pai
   const rows = reports.flatMap(({ pool, families, autoAssign, for: teams, ranges }) =>
     families.map((usage) => {
       const counts = [usage.size, usage.used, usage.releasing, usage.resting, usage.reserved, usage.free].map(shortCount)
-      const whose = [autoAssign ? 'yes' : 'no', teams.join(', ') || 'all']
-      const own = ranges.filter((range) => range.includes('.') === (usage.family === 'ipv4'))
-      return [pool, usage.family, ...counts, drawBar(usage, paint), ...whose, ...(wide ? [own.join(',')] : [])]
+      const accessCells = [autoAssign ? 'yes' : 'no', teams.join(', ') || 'all']
+      const familyRanges = ranges.filter((range) => range.includes('.') === (usage.family === 'ipv4'))
+      return [pool, usage.family, ...counts, drawBar(usage, paint), ...accessCells, ...(wide ? [familyRanges.join(',')] : [])]
     }),
   )
   return table(wide ? [...HEAD, 'ADDRESSES'] : HEAD, rows)
 }
 
-/** Used `#`, reserved `=`, in cooldown `~`. A single address of many is visible too. The percentage counts what is not free. */
+/**
+ * Draws a bar such as `###=~..... 40%`: used, reserved, in cooldown, unused. Each part is rounded up, so that a single address
+ * shows too. The percentage counts what is not free.
+ */
 function drawBar({ used, reserved, resting, free, size }: FamilyReport, paint: Paint): string {
   let [bar, sum] = ['', 0]
   for (const [sign, count] of Object.entries({ '#': Number(used), '=': Number(reserved), '~': Number(resting) })) {
     sum += count
-    if (count > 0) bar = bar.padEnd(Math.max(bar.length + 1, Math.ceil((BAR * sum) / Number(size))), sign)
+    if (count > 0) bar = bar.padEnd(Math.max(bar.length + 1, Math.ceil((BAR_WIDTH * sum) / Number(size))), sign)
   }
   const percent = Number(free) === 0 ? 100 : Number((100n * (BigInt(size) - BigInt(free))) / BigInt(size))
-  const text = `${bar.slice(0, BAR).padEnd(BAR, '.')} ${percent}%`
-  return percent >= MUCH_PERCENT ? paint.bad(text) : text
+  const text = `${bar.slice(0, BAR_WIDTH).padEnd(BAR_WIDTH, '.')} ${percent}%`
+  return percent >= RED_FROM_PERCENT ? paint.bad(text) : text
 }

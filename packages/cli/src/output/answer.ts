@@ -1,4 +1,4 @@
-/** The result of a command: a value, its form for a person, and the exit code. */
+/** An Answer is the result of a command: its data, its rendering as text, and its exit code. */
 import { stringify } from 'yaml'
 import type { Paint } from './paint.ts'
 
@@ -6,12 +6,15 @@ export const FORMATS = ['table', 'wide', 'json', 'yaml'] as const
 export type Format = (typeof FORMATS)[number]
 
 export interface Answer {
-  /** Plain data: what `-o json` and `-o yaml` print. Fields are only ever added to it. */
+  /** The data that `-o json` and `-o yaml` print. Scripts rely on it, so fields may be added, but not renamed or removed. */
   readonly value: unknown
   readonly text: (paint: Paint) => string
   /** 0: everything is fine. 1: a script should stop at this answer. 130: Ctrl-C has ended the command, as in a shell. */
   readonly code: 0 | 1 | 130
-  /** Commands in it get no options, because it is a document, or because they have them. */
+  /**
+   * Normally, commands that the answer suggests get the user's --context and similar options (shell.ts). Set this to print the
+   * answer unchanged, because it is a document or has these options already.
+   */
   readonly isVerbatim?: boolean
 }
 

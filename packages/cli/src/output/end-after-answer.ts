@@ -1,21 +1,21 @@
 import type { Writable } from 'node:stream'
 import { debuglog } from 'node:util'
 
-/** A command has closed everything by the time it answers, so it normally ends long before this. */
+/** How long the process may live after its output. A command has closed its connections by then, so it normally exits at once. */
 const GRACE_MS = 2_000
 
 /**
- * Ends a command that something still holds after its answer, so that no script waits for ever. The time begins when the reader has taken
- * the whole answer, because a pager can take minutes.
+ * Ends the process if an open handle keeps it alive after its output, so that no script waits for ever. The timer starts only
+ * when stdout is flushed, because a pager can take minutes to read it.
  */
-export function endAfterAnswer(answer: Writable, complaints: Writable, end: () => void): void {
+export function endAfterAnswer(stdout: Writable, stderr: Writable, exit: () => void): void {
   const giveUp = (): void => {
-    // A merely slow process gets here too, so only NODE_DEBUG=clarion names what holds it.
-    if (!debuglog('clarion').enabled) return void complaints.write('', end)
-    const open = [...new Set(process.getActiveResourcesInfo())].join(', ')
-    complaints.write(`clarion: the answer is complete, so the command ends without waiting for ${open}.\n`, end)
+    // A process that is merely slow gets here too, so the open handles are reported only with NODE_DEBUG=clarion.
+    if (!debuglog('clarion').enabled) return void stderr.write('', exit)
+    const handles = [...new Set(process.getActiveResourcesInfo())].join(', ')
+    stderr.write(`clarion: the answer is complete, so the command ends without waiting for ${handles}.\n`, exit)
   }
-  const wait = (): void => void setTimeout(giveUp, GRACE_MS).unref()
-  if (answer.writableLength > 0) answer.write('', wait)
-  else wait()
+  const startTimer = (): void => void setTimeout(giveUp, GRACE_MS).unref()
+  if (stdout.writableLength > 0) stdout.write('', startTimer)
+  else startTimer()
 }

@@ -1,12 +1,12 @@
 /**
- * The end of a command that met an error which it does not expect, such as a full disk. Node itself would print a line of the bundle, which
- * has thousands of letters, and end with 1: that code belongs to answers.
+ * Reports an unexpected error, such as a full disk, and exits with 2. Node's own handler would print a source line of the bundle,
+ * thousands of characters long, and exit with 1, which means that a command has found a problem.
  */
 export function endAtFault(
   error: NodeJS.ErrnoException,
-  complaints: { write(text: string): unknown },
-  end: (code: 2) => void,
+  stderr: { write(text: string): unknown },
+  exit: (code: 2) => void,
 ): void {
-  complaints.write(`clarion: ${error.code === undefined ? (error.stack ?? error.message) : error.message}\n`)
-  end(2)
+  stderr.write(`clarion: ${error.code === undefined ? (error.stack ?? error.message) : error.message}\n`)
+  exit(2)
 }

@@ -6,7 +6,7 @@ export interface Paint {
   readonly bad: (text: string) => string
   readonly dim: (text: string) => string
   readonly strong: (text: string) => string
-  /** The width of the terminal. A pipe has none, so that grep finds whole lines. */
+  /** The width of the terminal. It is undefined for a pipe, where lines are not wrapped, so that grep finds them whole. */
   readonly columns?: number | undefined
 }
 

@@ -1,4 +1,6 @@
-/** Does the allocator's effects on views in memory, with the preconditions that the API server checks. */
+/**
+ * Applies the allocator's writes ("effects") to Services and AddressClaims in memory, with the preconditions of the real writes.
+ */
 import {
   awaitedAfter,
   type ClaimEffect,
@@ -20,19 +22,19 @@ export interface Objects {
 }
 
 export interface Moment {
-  /** No object has had this resourceVersion. */
+  /** A new resourceVersion for the written object. It also serves as the UID of a new claim. */
   readonly version: string
   /** Milliseconds since the epoch. */
   readonly now: number
 }
 
-/** Returns false if the effect is refused. Events and conditions change no address, so they are left out. */
+/** Returns false if a precondition fails. Events and conditions are ignored, because they change no address. */
 export function performInMemory(effect: Effect, { services, claims }: Objects, moment: Moment): boolean {
   const resourceVersion = moment.version
   if (effect.do === 'write-status') {
-    const view = services.get(effect.service)
-    if (view?.resourceVersion !== effect.resourceVersion) return false
-    services.set(view.key, { ...view, resourceVersion, ips: effect.ips, unreadableIps: [], allocatedFromPool: effect.pool })
+    const service = services.get(effect.service)
+    if (service?.resourceVersion !== effect.resourceVersion) return false
+    services.set(service.key, { ...service, resourceVersion, ips: effect.ips, unreadableIps: [], allocatedFromPool: effect.pool })
   } else if ('address' in effect) {
     const claim = changeClaim(claims.get(effect.address), effect, moment)
     if (claim === 'refused') return false
@@ -42,11 +44,11 @@ export function performInMemory(effect: Effect, { services, claims }: Objects, m
   return true
 }
 
-type Changed = Omit<ClaimView, 'resourceVersion'> | 'deleted' | 'refused'
+type ClaimOutcome = Omit<ClaimView, 'resourceVersion'> | 'deleted' | 'refused'
 
 const ASSIGNED = { phase: 'Assigned', cooldown: undefined } as const
 
-function changeClaim(claim: ClaimView | undefined, effect: ClaimEffect, { version, now }: Moment): Changed {
+function changeClaim(claim: ClaimView | undefined, effect: ClaimEffect, { version, now }: Moment): ClaimOutcome {
   if (effect.do === 'claim-address') {
     const { address, pool, sharing } = effect
     return claim ? 'refused' : { address, pool, sharing, holders: [holderFor(effect)], uid: version, ...ASSIGNED }
@@ -69,6 +71,7 @@ function changeClaim(claim: ClaimView | undefined, effect: ClaimEffect, { versio
     default: {
       const edited = editClaim(claim, effect)
       if ('why' in edited) return 'refused'
+      // A `remainingMove` of undefined keeps the claim's move, and null removes it.
       const { pool, sharing, holders, remainingMove: move = claim.move } = edited
       return { ...claim, pool, sharing, holders, awaited: awaitedAfter(claim, holders), move: move ?? undefined, ...ASSIGNED }
     }

@@ -1,6 +1,6 @@
 /**
- * Predicts where the controller ends after some edits. The prediction is for edits that arrive together. In a cluster they arrive one by
- * one, and the writes for different Services overtake each other. So other orders are tried too, and their results are noted.
+ * Predicts the controller's final state after some edits. The main prediction assumes that they arrive together. In a cluster
+ * they arrive one by one, and the writes for different Services overtake each other, so other orders are simulated too.
  */
 import { isDeepStrictEqual } from 'node:util'
 import { type Decision, findUnmatched, isSameSet, type ServiceKey, type Unmatched } from '@clarion/core'
@@ -9,42 +9,46 @@ import type { Ip } from '@clarion/inet'
 import { copyObjects, type Edit, type Ending, type Scene, Simulation } from './simulation.ts'
 
 export interface Prediction extends Ending {
-  /** If a release is held, this is the ending after its confirmation. */
+  /** If there is a release hold, this is the final state after the operator confirms it. */
   readonly confirmed: Ending | undefined
   /** For each Service whose result depends on the order: its addresses in other orders. */
   readonly alternatives: ReadonlyMap<ServiceKey, readonly (readonly Ip[])[]>
-  /** No release is held, but another order holds a Service that has an address today. */
+  /** True if no release hold is predicted, but another order of the edits causes one for a Service that has an address today. */
   readonly mayBeHeld: boolean
   /** The reservations and quotas that the edits leave without their pool. */
   readonly unmatched: readonly Unmatched[]
 }
 
+/** The number of simulated orders is this times the square of the number of edits, within the limits below. */
 const ORDERS_OF_ONE_EDIT = 12
 const MAX_ORDERS = 200
-const FEWEST_ORDERS = 2
+/** The edits are tried forwards and backwards before any random order. */
+const FIXED_ORDERS = 2
 /** Large clusters get fewer orders: this bounds the product of orders and Services. */
 const MAX_SIMULATED_SERVICES = 10_000
-/** Many edits arrive in at most so many groups, because a group may make the controller look at every Service. */
+/** Edits are applied in at most this many batches, because each batch may make the controller reconcile every Service. */
 const MAX_GROUPS = 8
 
 export function predict(scene: Scene, maxOrders = MAX_ORDERS): Prediction {
   const edits = findEdits(scene)
-  const { simulation, standing, ending } = simulateReportedOrder(scene, edits)
+  const { simulation, standing: unmatchedBefore, ending } = simulateReportedOrder(scene, edits)
   if (ending.releaseHold !== undefined) simulation.confirmRelease()
   const confirmed = ending.releaseHold && simulateGroups(simulation, [])
   const alternatives = new Map<ServiceKey, (readonly Ip[])[]>()
   const hasAddress = (key: ServiceKey): boolean => Boolean(scene.before.services.get(key)?.ips.length)
   let mayBeHeld = false
-  for (const other of edits.length === 0 ? [] : simulateOtherOrders(scene, edits).take(maxOrders)) {
-    mayBeHeld ||= ending.releaseHold === undefined && other.releaseHold?.lost.keys().some(hasAddress) === true
-    for (const [key, decision] of other.decisions) {
+  for (const otherEnding of edits.length === 0 ? [] : simulateOtherOrders(scene, edits).take(maxOrders)) {
+    mayBeHeld ||= ending.releaseHold === undefined && otherEnding.releaseHold?.lost.keys().some(hasAddress) === true
+    for (const [key, decision] of otherEnding.decisions) {
       const ips = addressesOf(decision)
-      const known = alternatives.get(key) ?? []
-      const isKnown = [addressesOf(ending.decisions.get(key)), ...known].some((alternative) => isSameSet(alternative, ips))
-      if (!isKnown) alternatives.set(key, [...known, ips])
+      const knownAlternatives = alternatives.get(key) ?? []
+      const isKnown = [addressesOf(ending.decisions.get(key)), ...knownAlternatives].some((alternative) =>
+        isSameSet(alternative, ips),
+      )
+      if (!isKnown) alternatives.set(key, [...knownAlternatives, ips])
     }
   }
-  const unmatched = findUnmatched(ending.index).filter((entry) => !standing.some((old) => isDeepStrictEqual(old, entry)))
+  const unmatched = findUnmatched(ending.index).filter((entry) => !unmatchedBefore.some((old) => isDeepStrictEqual(old, entry)))
   return { ...ending, confirmed, alternatives, mayBeHeld, unmatched }
 }
 
@@ -56,8 +60,9 @@ interface Simulated {
 }
 
 /**
- * An operator relies on a predicted hold. But edited Services can give up their addresses and leave too few for it, if they arrive first or
- * right after a new pool that they request. Then the prediction is for that order, in which the others lose their addresses.
+ * Simulates the order that the plan reports: normally all edits at once. But an operator relies on a predicted release hold, so
+ * it must not depend on luck. If held Services are edited too, they may give up their addresses first, or right after a new pool
+ * that they request. Too few may then remain for a hold, and those lose their addresses. In that case this order is reported.
  */
 function simulateReportedOrder(scene: Scene, edits: readonly Edit[]): Simulated {
   const simulate = (...groups: readonly (readonly Edit[])[]): Simulated => {
@@ -68,8 +73,8 @@ function simulateReportedOrder(scene: Scene, edits: readonly Edit[]): Simulated 
   const isOfHeldService = ({ name }: Edit) => together.ending.releaseHold?.lost.has(name)
   const { held, others = [] } = Object.groupBy(edits, (edit) => (isOfHeldService(edit) ? 'held' : 'others'))
   if (held === undefined) return together
-  const ownersFirst = simulate(held, others)
-  if (ownersFirst.ending.releaseHold === undefined) return ownersFirst
+  const heldFirst = simulate(held, others)
+  if (heldFirst.ending.releaseHold === undefined) return heldFirst
   const existing = copyObjects(scene.before)
   const { added = [], rest = [] } = Object.groupBy(others, ({ kind, name }) => (existing[kind].has(name) ? 'rest' : 'added'))
   const afterAdditions = added.length === 0 ? together : simulate(added, held, rest)
@@ -82,13 +87,13 @@ export function findEdits({ before, after }: Scene): readonly Edit[] {
   const [old, edited] = [copyObjects(before), copyObjects(after)]
   return (['namespaces', 'pools', 'quotas', 'reservations', 'services'] as const).flatMap((kind) =>
     [...new Set([...edited[kind].keys(), ...old[kind].keys()])]
-      .filter((name) => !isDeepStrictEqual(withoutHistory(old[kind].get(name)), withoutHistory(edited[kind].get(name))))
+      .filter((name) => !isDeepStrictEqual(withoutServerFields(old[kind].get(name)), withoutServerFields(edited[kind].get(name))))
       .map((name) => ({ kind, name })),
   )
 }
 
-/** A manifest that is applied already differs from its object only in these fields. */
-function withoutHistory(object: object | undefined): object | undefined {
+/** Blanks the fields in which an applied manifest still differs from its object. A Map holds the labels of a namespace. */
+function withoutServerFields(object: object | undefined): object | undefined {
   return object === undefined || object instanceof Map
     ? object
     : { ...object, created: 0, generation: 0, statusWriter: '', otherWriter: '' }
@@ -98,14 +103,14 @@ function* simulateOtherOrders(scene: Scene, edits: readonly Edit[]): Generator<E
   yield simulateGroups(new Simulation(scene), splitEdits(edits))
   yield simulateGroups(new Simulation(scene), splitEdits(edits.toReversed()))
   const orders = Math.min(ORDERS_OF_ONE_EDIT * edits.length ** 2, MAX_SIMULATED_SERVICES / scene.after.services.size)
-  for (let seed = FEWEST_ORDERS; seed < orders; seed++) yield simulateAtRandom(scene, edits, seededRandom(seed))
+  for (let seed = FIXED_ORDERS; seed < orders; seed++) yield simulateAtRandom(scene, edits, seededRandom(seed))
 }
 
 function splitEdits(edits: readonly Edit[]): readonly (readonly Edit[])[] {
   return [...Map.groupBy(edits, (_, i) => Math.floor((i * MAX_GROUPS) / edits.length)).values()]
 }
 
-/** The controller finishes each group of edits before the next one arrives, and its writes are done in turns. */
+/** Lets the controller finish each group of edits before the next one arrives. The Services take turns, one write at a time. */
 export function simulateGroups(simulation: Simulation, groups: readonly (readonly Edit[])[]): Ending {
   const write = () => {
     for (const key of simulation.writers) simulation.writeNext(key)
@@ -118,7 +123,7 @@ export function simulateGroups(simulation: Simulation, groups: readonly (readonl
   return simulation.finish(write)
 }
 
-/** Edits arrive in any order and at any moment, and the writes of each Service have their own pace. */
+/** Simulates one random order: edits may arrive while the controller is busy, and each Service's writes have their own pace. */
 function simulateAtRandom(scene: Scene, edits: readonly Edit[], random: () => number): Ending {
   const simulation = new Simulation(scene)
   const write = () => {
@@ -126,13 +131,13 @@ function simulateAtRandom(scene: Scene, edits: readonly Edit[], random: () => nu
     for (const key of shuffle(simulation.writers, random).filter((_, i) => i === 0 || random() < 0.5))
       for (let i = 0; i < writesInARow; i++) simulation.writeNext(key)
   }
-  const haste = random()
+  const overlapChance = random()
   let created = scene.now
   for (const group of splitEdits(shuffle(edits, random))) {
-    created += Math.round(random()) // objects that are created within a second have the same age
+    created += Math.round(random()) // Some objects tie in age, because creationTimestamp counts whole seconds.
     simulation.applyEdits(group, created)
     if (group.some(({ kind }) => kind === 'reservations')) simulation.chooseReserved()
-    if (random() > haste) simulation.settle(write)
+    if (random() > overlapChance) simulation.settle(write)
     else
       while (random() < 0.4) {
         simulation.planMarked()
@@ -149,7 +154,7 @@ function shuffle<T>(items: readonly T[], random: () => number): readonly T[] {
     .map(({ item }) => item)
 }
 
-/** A Lehmer generator: the same input always gives the same plan. */
+/** Returns a Lehmer random number generator. It is seeded, so that the same input always gives the same plan. */
 function seededRandom(seed: number): () => number {
   const modulus = 2 ** 31 - 1
   let state = Number.parseInt(sha256(String(seed)).slice(0, 7), 16) + 1

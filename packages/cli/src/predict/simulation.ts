@@ -1,6 +1,7 @@
 /**
- * The controller's loop on a copy of the cluster, one step at a time: an edit arrives, marked Services are planned, or a write is done.
- * The caller chooses the order of the steps. test/plan/prediction.test.ts compares the results with those of the real loop.
+ * Runs the controller's loop on a copy of the cluster, one step at a time: an edit arrives, the Services that are marked as dirty
+ * are planned, or a write is done. The caller chooses the order of the steps. test/plan/prediction.test.ts compares the results
+ * with those of the real loop.
  */
 
 import type { ClusterFacts } from '@clarion/cluster'
@@ -24,7 +25,7 @@ import {
 import { isOtherAllocatorActive, sha256 } from '@clarion/diagnosis'
 import { performInMemory } from './perform.ts'
 
-/** The objects that decide about addresses, by kind and name. */
+/** Copies the objects that affect the allocation into mutable maps, by kind and name. */
 export function copyObjects(facts: ClusterFacts) {
   return {
     namespaces: new Map(facts.namespaces),
@@ -41,6 +42,7 @@ export interface Edit {
   readonly name: string
 }
 
+/** The input of a simulation. */
 export interface Scene {
   readonly before: ClusterFacts
   /** The same cluster with all edits, before the controller has seen them. */
@@ -48,31 +50,37 @@ export interface Scene {
   readonly lbClass: string | undefined
   /** Milliseconds since the epoch. */
   readonly now: number
-  /** Restored addresses of a shared pool do not wait for NetBox. */
+  /** If true, restored addresses of a pool that is shared through NetBox are assigned without waiting for the next sync. */
   readonly assumesSync?: boolean
 }
 
+/** The final state of a simulation. */
 export interface Ending {
   readonly decisions: ReadonlyMap<ServiceKey, Decision>
   readonly releaseHold: ReleaseHold | undefined
-  /** It has the edited pools, reservations and quotas. */
+  /** The addresses at the end, with the edited pools, reservations and quotas. */
   readonly index: AddressIndex
 }
 
-/** A cluster comes to rest in a few passes, or in a few for each Service if they move one after the other. The bound keeps a bug from hanging the command. */
+/** Keeps a bug from hanging the command. A cluster converges in a few passes, or in a few per Service if they move in a chain. */
 const MAX_PASSES = 100_000
 
 export class Simulation {
   readonly #scene: Scene
+  /** The current objects of the simulated cluster. */
   readonly #objects
+  /** The objects with all edits. `applyEdits` copies from here. */
   readonly #edited
   readonly #index: AddressIndex
   readonly #otherAllocatorActive: boolean
+  /** The work queue: Services that must be planned again. */
   readonly #marked: Set<ServiceKey>
   readonly #openWrites = new Map<ServiceKey, readonly Effect[]>()
   readonly #decisions = new Map<ServiceKey, Decision>()
   readonly #guard: ReleaseGuard
+  /** Whether the Services that wait for an address should get another try. */
   #isAddressFreed = false
+  /** The token with which the operator has confirmed a release hold. */
   #confirmed: string | undefined
   #elapsedMs = 0
   #versions = 0
@@ -108,7 +116,7 @@ export class Simulation {
     return [...this.#openWrites.keys()]
   }
 
-  /** The controller sees these edits together. `created` replaces the age of new objects. */
+  /** Applies edits that the controller sees together. `created` overrides the creation time of new Services and reservations. */
   applyEdits(edits: readonly Edit[], created?: number): void {
     const hasExternalIps = (key: ServiceKey) =>
       [this.#objects, this.#edited].some(({ services }) => services.get(key)?.externalIps?.length)
@@ -128,21 +136,25 @@ export class Simulation {
     if (this.#isAddressFreed) this.#mark(this.#index.waiting)
     const keys = [...this.#marked].filter((key) => !this.#openWrites.has(key))
     const { lbClass, now, after } = this.#scene
-    const doubts = { factsComplete: after.complete, otherAllocatorActive: this.#otherAllocatorActive }
-    const withhold = (intent: Intent) => this.#guard.whyWithheld(intent, doubts)
+    const safety = { factsComplete: after.complete, otherAllocatorActive: this.#otherAllocatorActive }
+    const withhold = (intent: Intent) => this.#guard.whyWithheld(intent, safety)
     const planned = plan({ services: this.#objects.services, index: this.#index, lbClass, now, withhold }, keys)
     this.#isAddressFreed = planned.unplanned
     for (const [key, decision] of planned.decisions) {
       this.#marked.delete(key)
       const earlier = this.#decisions.get(key)
-      this.#decisions.set(key, sumUp(earlier, decision))
-      // Events keep a Service busy too, but the controller has already recorded those of its present state.
+      this.#decisions.set(key, mergeDecisions(earlier, decision))
+      // Recording an Event takes a step like any write. A Service's first plan omits Events, since the real controller has sent
+      // them.
       const writes = planned.effects.get(key)?.filter((effect) => earlier !== undefined || effect.do !== 'record-event') ?? []
       if (writes.length > 0) this.#openWrites.set(key, writes)
     }
   }
 
-  /** Does the next write of a Service. Other Services can take an address that it frees one step before it is planned again. */
+  /**
+   * Does the next write of a Service, or requeues it if none is left or the write fails. Requeueing is a step of its own, so
+   * other Services can take a freed address in between.
+   */
   writeNext(key: ServiceKey): void {
     const [effect, ...rest] = this.#openWrites.get(key) ?? []
     if (effect !== undefined && this.#perform(effect)) this.#openWrites.set(key, rest)
@@ -166,8 +178,9 @@ export class Simulation {
   /** Settles, waits as the controller does before it releases addresses, and settles again. */
   finish(write: () => void): Ending {
     this.settle(write)
-    if (this.#guard.state.releaseHold !== undefined) this.#guard.evaluateLosses() // The writes so far may have changed the count.
-    // One release can make room for the next, but each Service waits only once.
+    // The writes so far may have changed how many Services would lose an address.
+    if (this.#guard.state.releaseHold !== undefined) this.#guard.evaluateLosses()
+    // One release can lead to another delayed one. Each Service is delayed only once, which bounds this loop.
     for (let left = this.#objects.services.size; left > 0 && this.#guard.state.delayed.size > 0; left--) {
       this.#elapsedMs += DELIBERATE_MS
       this.#guard.evaluateLosses()
@@ -198,7 +211,7 @@ export class Simulation {
     return true
   }
 
-  /** The API server keeps the status of an edited Service, unless it is no load balancer any more. */
+  /** Applies the edit of a Service. As at an API server, it keeps its IPs unless it is no longer of type LoadBalancer. */
   #editService(key: ServiceKey, age: { readonly created?: number }): void {
     const edited = this.#edited.services.get(key)
     if (edited === undefined) return
@@ -208,15 +221,18 @@ export class Simulation {
     this.#noteService(key)
   }
 
-  /** While the pools have a fault, the last valid ones stay in force. They skip the `externalIPs` of the present Services. */
+  /**
+   * Loads the current configuration into the index. Invalid pools leave the last valid ones in force. The current Services are
+   * passed too, because pools skip their `externalIPs`.
+   */
   #configure(): void {
     const { pools, namespaces, quotas, reservations, services } = this.#objects
     const networks = { ...this.#scene.after, services }
-    const read = readConfig({ pools: [...pools.values()], l2Advertisements: [], bgp: undefined }, networks)
+    const result = readConfig({ pools: [...pools.values()], l2Advertisements: [], bgp: undefined }, networks)
     for (const [name, labels] of namespaces) this.#index.noteNamespace(name, labels)
     this.#index.useQuotas(quotas.values())
     this.#index.useReservations(reservations.values())
-    if ('config' in read) this.#index.usePools(read.config)
+    if ('config' in result) this.#index.usePools(result.config)
     this.#guard.evaluateLosses()
   }
 
@@ -246,7 +262,7 @@ export class Simulation {
 }
 
 /** Joins two decisions about a Service: the later one has the result, and the earlier one why the Service lost its address. */
-function sumUp(earlier: Decision | undefined, later: Decision): Decision {
+function mergeDecisions(earlier: Decision | undefined, later: Decision): Decision {
   if (earlier?.decision === 'Cleared' && later.decision === 'NotOurs') return earlier
   const lost = earlier !== undefined && 'lost' in earlier ? earlier.lost : undefined
   if (lost === undefined || !('ips' in later)) return later

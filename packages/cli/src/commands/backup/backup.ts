@@ -30,13 +30,13 @@ export interface BackupReport {
   readonly secretsLeftOut: readonly string[]
   /** The cluster has no CRD for these kinds, as before a migration from MetalLB. */
   readonly unknownKinds: readonly string[]
-  /** The earlier file has this name now, because it has claims and the new one has none. */
+  /** The new name of the previous backup. It is kept only if it has AddressClaims and the new backup has none. */
   readonly formerFile: string | null
 }
 
-const OWNERS_ONLY = 0o600
+const OWNER_ONLY_MODE = 0o600
 
-/** With the file `-`, the answer is the backup itself, and the report goes to `warn`. */
+/** Runs `clarion backup`. If `file` is `-`, the backup itself goes to stdout, and the report goes to `warn`. */
 export async function backUp(file: string, options: BackupOptions, warn: (text: string) => void): Promise<Answer> {
   if (options.cluster.at === 'folder')
     throw new CommandRefused('A folder of manifests is its own backup: copy it with its .clarion.')
@@ -51,21 +51,22 @@ export async function backUp(file: string, options: BackupOptions, warn: (text: 
         : ' The pods of the installation cannot be listed, so name its namespace with --namespace.'
       throw new CommandRefused(`There is no IPAddressPool in the namespace ${namespace}, so no backup was written.${hint}`)
     }
-    const needed = passwordSecretsOf(saved)
-    const all = [...saved, ...(options.secrets ? await readSecrets(client, namespace, needed) : [])]
+    const secretNames = passwordSecretsOf(saved)
+    const entries = [...saved, ...(options.secrets ? await readSecrets(client, namespace, secretNames) : [])]
     // `kind` comes last, as kubectl prints it. So a file that was cut off is no List, and a restore refuses it.
-    const list = { apiVersion: 'v1', items: all.map((object) => inNamespace(object, namespace)), kind: 'List' }
+    const list = { apiVersion: 'v1', items: entries.map((object) => inNamespace(object, namespace)), kind: 'List' }
     const text = stringify(list, { version: '1.1', aliasDuplicateObjects: false, lineWidth: 0 })
-    const formerFile = file === '-' ? null : await writeWhole(file, text, all)
-    if (!all.some(isSavedClaim)) warn('Warning: the cluster has no AddressClaim, so this backup gives no Service its IP back.\n')
+    const formerFile = file === '-' ? null : await writeAtomically(file, text, entries)
+    if (!entries.some(isSavedClaim))
+      warn('Warning: the cluster has no AddressClaim, so this backup gives no Service its IP back.\n')
     const counts = Array.from(
-      Map.groupBy(all, ({ kind }) => kind),
-      ([kind, those]) => [kind, those.length],
+      Map.groupBy(entries, ({ kind }) => kind),
+      ([kind, ofKind]) => [kind, ofKind.length],
     )
     const report = {
       file,
       saved: Object.fromEntries(counts),
-      secretsLeftOut: options.secrets ? [] : needed,
+      secretsLeftOut: options.secrets ? [] : secretNames,
       unknownKinds,
       formerFile,
     }
@@ -77,7 +78,7 @@ export async function backUp(file: string, options: BackupOptions, warn: (text: 
   }
 }
 
-/** Reads all kinds but Secrets. */
+/** Lists the cluster's objects of all kinds that belong in a backup, except Secrets. `unknownKinds` have no CRD. */
 export async function readSaved(
   client: Pick<ApiClient, 'request'>,
   namespace: string,
@@ -96,32 +97,35 @@ export async function readSaved(
 async function readSecrets(client: ApiClient, namespace: string, names: readonly string[]): Promise<readonly Saved[]> {
   const secrets: Saved[] = []
   for (const name of names) {
-    const found = await listSaved(client, 'Secret', namespace, name)
+    const matches = await listSaved(client, 'Secret', namespace, name)
     const refuse = (why: string) => new CommandRefused(`A BGPPeer needs the Secret ${name}, which ${why}. No backup was written.`)
-    if ('failure' in found) throw refuse(`cannot be read: ${found.failure}`)
-    if (found.length === 0) throw refuse('does not exist')
-    secrets.push(...found)
+    if ('failure' in matches) throw refuse(`cannot be read: ${matches.failure}`)
+    if (matches.length === 0) throw refuse('does not exist')
+    secrets.push(...matches)
   }
   return secrets
 }
 
-/** An earlier backup of this name stays until the new one is on the disk and was read back. Returns its new name, if it is kept. */
-async function writeWhole(file: string, text: string, all: readonly Saved[]): Promise<string | null> {
-  const draft = `${file}.${randomUUID()}`
+/**
+ * Replaces the file only after the new backup is on disk and has been read back. If only the previous backup has AddressClaims,
+ * it is renamed instead of overwritten, and its new name is returned.
+ */
+async function writeAtomically(file: string, text: string, entries: readonly Saved[]): Promise<string | null> {
+  const tempFile = `${file}.${randomUUID()}`
   try {
     if ((await lstat(file).catch(() => undefined))?.isFile() === false) throw new Error('it is no regular file')
-    await writeFile(draft, text, { mode: OWNERS_ONLY, flag: 'wx', flush: true })
-    const { objects, unread } = objectsOf(await readFiles([draft]))
-    if (objects.length !== all.length) throw new Error(`a restore could not read it: ${unread[0]?.message}`)
-    const losesClaims = !all.some(isSavedClaim) && /kind\W+AddressClaim/.test(await readFile(file, 'utf8').catch(() => ''))
+    await writeFile(tempFile, text, { mode: OWNER_ONLY_MODE, flag: 'wx', flush: true })
+    const { objects, unread } = objectsOf(await readFiles([tempFile]))
+    if (objects.length !== entries.length) throw new Error(`a restore could not read it: ${unread[0]?.message}`)
+    const losesClaims = !entries.some(isSavedClaim) && /kind\W+AddressClaim/.test(await readFile(file, 'utf8').catch(() => ''))
     const formerFile = losesClaims ? `${file}.former` : null
     if (formerFile !== null) await rename(file, formerFile)
-    await rename(draft, file)
+    await rename(tempFile, file)
     return formerFile
   } catch (error) {
-    await rm(draft, { force: true }).catch(() => {})
+    await rm(tempFile, { force: true }).catch(() => {})
     throw new CommandRefused(
-      `${file} cannot be written: ${(error instanceof Error ? error.message : String(error)).replaceAll(draft, file)}.`,
+      `${file} cannot be written: ${(error instanceof Error ? error.message : String(error)).replaceAll(tempFile, file)}.`,
     )
   }
 }

@@ -1,24 +1,24 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 
-/** npm and sudo pass on the signal that the terminal has already sent, so a repetition within this time is no second Ctrl-C. */
+/** npm and sudo forward the SIGINT that the terminal has already sent. A repetition within this time is therefore ignored. */
 const REPEATED_WITHIN_MS = 1_000
 
 export interface CtrlC {
   readonly stop: AbortSignal
-  /** From now on Ctrl-C ends the process again. */
+  /** Removes the handler, so that Ctrl-C ends the process again. */
   release(): void
 }
 
-/** The first Ctrl-C only aborts the signal, and a second one ends the process. */
-export function catchCtrlC(isWanted: boolean): CtrlC {
-  const stopping = new AbortController()
+/** If enabled, makes the first Ctrl-C abort `stop`, so that the command can clean up. A second Ctrl-C ends the process. */
+export function catchCtrlC(isEnabled: boolean): CtrlC {
+  const controller = new AbortController()
   const release = (): void => void process.off('SIGINT', abort)
   const abort = (): void => {
-    stopping.abort()
+    controller.abort()
     setTimeout(release, REPEATED_WITHIN_MS).unref()
   }
-  if (isWanted) process.on('SIGINT', abort)
-  return { stop: stopping.signal, release }
+  if (isEnabled) process.on('SIGINT', abort)
+  return { stop: controller.signal, release }
 }
 
 /** Resolves after this time, or when the signal is aborted. */

@@ -1,4 +1,7 @@
-/** Orders the moves of a late restore, and waits until the controller has made them. The command may be killed at any write. */
+/**
+ * Carries out the plan of `clarion restore --move`. The command only "orders" a move, by annotating the AddressClaim of the
+ * destination, and then waits for the controller to move the Service. The command may be killed at any write.
+ */
 import { isDeepStrictEqual } from 'node:util'
 import type { ClusterFacts } from '@clarion/cluster'
 import { type ClaimView, isSameSet, openMoveOf } from '@clarion/core'
@@ -16,7 +19,7 @@ export interface MovingCluster extends RestoreContext {
   readonly client: Pick<ApiClient, 'request'>
   /** The cluster at the start of the command. */
   readonly facts: ClusterFacts
-  /** It is aborted by Ctrl-C. */
+  /** Ctrl-C aborts this signal. */
   readonly stop: AbortSignal
   /** Waits, and reads the cluster again. The signal shortens the wait. */
   readAfter(ms: number, stop?: AbortSignal): Promise<ClusterFacts>
@@ -25,60 +28,70 @@ export interface MovingCluster extends RestoreContext {
 }
 
 const POLL_MS = 1_000
-/** The cluster may have changed under the plan: a new Service can take an address before its move is ordered. */
+/**
+ * The moves are planned again after this long without progress: a new Service may have taken an address before its move was
+ * ordered.
+ */
 const REPLAN_MS = 10_000
-/** This long without progress covers a change of the leader, and the next sync with NetBox. */
+/** The command gives up after this long without progress. That is enough for a leader election and the next sync with NetBox. */
 const MOVE_TIMEOUT_MS = 90_000
 
 export interface MadeMoves extends Pick<MovePlan, 'moves' | 'sideEffects' | 'predictions'> {
   readonly interruption: Interruption | null
 }
 
-export async function makeMoves(first: MovePlan, backup: Backup, cluster: MovingCluster): Promise<MadeMoves> {
+export async function makeMoves(firstPlan: MovePlan, backup: Backup, cluster: MovingCluster): Promise<MadeMoves> {
   const { stop } = cluster
   const plans: MovePlan[] = []
-  const carryOut = async (plan: MovePlan, present: ClusterFacts): Promise<readonly AddressPrediction[]> => {
+  /** Returns the addresses that existing Services should get through this plan. */
+  const orderPlan = async (plan: MovePlan, currentFacts: ClusterFacts): Promise<readonly AddressPrediction[]> => {
     await cluster.announce(plan)
     plans.push(plan)
-    await writeOrders(plan.orders, present, cluster, stop)
+    await writeOrders(plan.orders, currentFacts, cluster, stop)
     return plan.predictions.filter(({ result }) => result === 'Gets')
   }
   let { facts } = cluster
-  let expected = await carryOut(first, facts)
-  let fewest = Number.POSITIVE_INFINITY
-  for (let idleMs = 0; fewest > 0 && idleMs < MOVE_TIMEOUT_MS && !stop.aborted; ) {
-    if (idleMs > 0 && idleMs % REPLAN_MS === 0) expected = await carryOut(planMoves(backup, facts, cluster), facts)
+  let expected = await orderPlan(firstPlan, facts)
+  // Only a new minimum of pending addresses counts as progress.
+  let fewestPending = Number.POSITIVE_INFINITY
+  for (let idleMs = 0; fewestPending > 0 && idleMs < MOVE_TIMEOUT_MS && !stop.aborted; ) {
+    if (idleMs > 0 && idleMs % REPLAN_MS === 0) expected = await orderPlan(planMoves(backup, facts, cluster), facts)
     facts = await cluster.readAfter(POLL_MS, stop)
     const pending = expected.filter(({ service, address }) => !facts.services.get(service)?.ips.includes(address)).length
-    idleMs = pending < fewest ? 0 : idleMs + POLL_MS
-    fewest = Math.min(fewest, pending)
+    idleMs = pending < fewestPending ? 0 : idleMs + POLL_MS
+    fewestPending = Math.min(fewestPending, pending)
   }
-  if (stop.aborted && fewest > 0) return withdrawMoves(plans, backup, cluster)
+  if (stop.aborted && fewestPending > 0) return withdrawMoves(plans, backup, cluster)
   const { predictions } = simulateRestore(backup, facts, cluster)
-  const isExpected = ({ service }: AddressPrediction) => fewest > 0 && expected.some((other) => other.service === service)
+  const isStillExpected = ({ service }: AddressPrediction) =>
+    fewestPending > 0 && expected.some((other) => other.service === service)
   return {
-    ...listMade(plans, cluster, facts),
+    ...listMadeMoves(plans, cluster, facts),
     predictions: predictions.map((prediction) =>
-      isExpected(prediction) && prediction.result !== 'Has' ? { ...prediction, ...NOT_MOVED } : prediction,
+      isStillExpected(prediction) && prediction.result !== 'Has' ? { ...prediction, ...NOT_MOVED } : prediction,
     ),
     interruption: null,
   }
 }
 
-/** The controller may move a Service between the reading and the withdrawal, so the result comes from a later reading. */
+/**
+ * Withdraws the moves that have not begun. The controller may move a Service just before the withdrawal arrives, so the cluster
+ * is read once more for the report.
+ */
 async function withdrawMoves(plans: readonly MovePlan[], backup: Backup, cluster: MovingCluster): Promise<MadeMoves> {
   const ordered = [...new Map(plans.flatMap(({ orders }) => orders.map((claim) => [claim.address, claim] as const))).values()]
-  const present = await cluster.readAfter(0)
-  await writeOrders(planWithdrawal(ordered, cluster.facts, present).orders, present, cluster)
+  const currentFacts = await cluster.readAfter(0)
+  await writeOrders(planWithdrawal(ordered, cluster.facts, currentFacts).orders, currentFacts, cluster)
   const facts = await cluster.readAfter(POLL_MS)
   const { withdrawn, unfinished } = planWithdrawal(ordered, cluster.facts, facts)
   const predictions = simulateRestore(backup, facts, cluster).predictions.map((prediction) =>
     withdrawn.includes(prediction.service) && prediction.result !== 'Has' ? { ...prediction, ...WITHDRAWN } : prediction,
   )
-  return { ...listMade(plans, cluster, facts), predictions, interruption: { withdrawn, unfinished } }
+  return { ...listMadeMoves(plans, cluster, facts), predictions, interruption: { withdrawn, unfinished } }
 }
 
-function listMade(
+/** Reports what really happened to the Services of the plans, by comparing the cluster at the start and at the end. */
+function listMadeMoves(
   plans: readonly MovePlan[],
   { facts: start, lbClass }: MovingCluster,
   end: ClusterFacts,
@@ -92,10 +105,10 @@ function listMade(
     return isSameSet(from, to) ? [] : { ...move, from, to, reason: isMidway ? 'MakesWay' : move.reason }
   })
   const [before, after] = [indexFacts(start, lbClass), indexFacts(end, lbClass)]
-  const foreseen = plans.flatMap(({ sideEffects }) => sideEffects.map(({ service }) => service))
+  const affectedInPlans = plans.flatMap(({ sideEffects }) => sideEffects.map(({ service }) => service))
   return {
     moves,
-    sideEffects: findSideEffects(new Set([...foreseen, ...planned.keys()]), new Set(planned.keys()), before, after),
+    sideEffects: findSideEffects(new Set([...affectedInPlans, ...planned.keys()]), new Set(planned.keys()), before, after),
   }
 }
 
@@ -108,15 +121,19 @@ const NOT_MOVED = {
     'check with clarion doctor that a controller of 0.7 or later leads, and that NetBox syncs if you use it. Then repeat the command',
 } as const
 
-/** A free address starts a chain of moves, and an evicted Service takes a free one. So the held addresses come first, and evictions last. */
+/**
+ * Writes the moves into the AddressClaims, in three stages. A move to a free address starts a chain of moves, so the moves to
+ * held addresses must be in place before. Evictions come last, or an evicted Service could take a free address that is meant for
+ * another one.
+ */
 async function writeOrders(
   orders: readonly ClaimView[],
   { claims }: ClusterFacts,
   { client, now }: MovingCluster,
   stop?: AbortSignal,
 ): Promise<void> {
-  const due = orders.filter(({ address, move }) => !isDeepStrictEqual(openMoveOf(claims.get(address), now), move))
-  const stages = Object.groupBy(due, ({ move, holders }) =>
+  const changedOrders = orders.filter(({ address, move }) => !isDeepStrictEqual(openMoveOf(claims.get(address), now), move))
+  const stages = Object.groupBy(changedOrders, ({ move, holders }) =>
     move?.evicts.length ? 'evicting' : holders.length > 0 ? 'held' : 'free',
   )
   const write = async (claim: ClaimView) => {

@@ -1,4 +1,7 @@
-/** Compares the claims of a backup with what has happened since. The controller's order of precedence decides. */
+/**
+ * Finds the AddressClaims of a backup that are "outranked": since the backup, a node, a reservation or NetBox has got a better
+ * right to the address. The controller's order of precedence decides.
+ */
 import { isDeepStrictEqual } from 'node:util'
 import type { ClusterFacts } from '@clarion/cluster'
 import {
@@ -17,16 +20,21 @@ import { factsAfter, indexFacts, type RestoreContext, standInFor } from './resto
 /** For each saved address: the Services that may not have it back, and why. */
 export type Outranked = ReadonlyMap<Ip, ReadonlyMap<ServiceKey, Refusal>>
 
-/** A Service keeps its address when that is reserved for others. So its claim overrides the reservations that the backup shows on it. */
+/**
+ * Records in each saved claim what must not outrank it. A Service keeps its address when that is reserved for others, so the
+ * claim overrides the reservations that already covered it in the backup. It may also override a node that has the address.
+ */
 export function noteOverrides(saved: readonly Saved[], facts: ClusterFacts, context: RestoreContext): readonly Saved[] {
-  const ofNodes = findMeantNodeIps(saved, facts, context)
-  const known = readReservations(saved.flatMap(({ reservation }) => reservation ?? []))
-  const names = new Map(known.map((reservation) => [reservation, findPresentNames(reservation.object, facts.reservations)]))
+  const nodeIps = findIntendedNodeIps(saved, facts, context)
+  const savedReservations = readReservations(saved.flatMap(({ reservation }) => reservation ?? []))
+  const presentNames = new Map(
+    savedReservations.map((reservation) => [reservation, findPresentNames(reservation.object, facts.reservations)]),
+  )
   return saved.map((entry) => {
     if (!isSavedClaim(entry)) return entry
-    const listing = known.filter((reservation) => reservationHas(reservation, entry.claim.address))
-    const reservations = new Set(listing.flatMap((reservation) => names.get(reservation) ?? []))
-    return withOverrides(entry, [...reservations, ...(ofNodes.has(entry.claim.address) ? [OF_NODE] : [])])
+    const covering = savedReservations.filter((reservation) => reservationHas(reservation, entry.claim.address))
+    const reservations = new Set(covering.flatMap((reservation) => presentNames.get(reservation) ?? []))
+    return withOverrides(entry, [...reservations, ...(nodeIps.has(entry.claim.address) ? [OF_NODE] : [])])
   })
 }
 
@@ -34,29 +42,35 @@ export function noteOverrides(saved: readonly Saved[], facts: ClusterFacts, cont
  * Returns the saved addresses of nodes that some Service will have in any case, so that a refusal would protect nothing. Either a Service
  * has the address now, or the backup leaves no other one free in its pool.
  */
-function findMeantNodeIps(saved: readonly Saved[], facts: ClusterFacts, { lbClass, now }: RestoreContext): ReadonlySet<Ip> {
+function findIntendedNodeIps(saved: readonly Saved[], facts: ClusterFacts, { lbClass, now }: RestoreContext): ReadonlySet<Ip> {
   const claims = new Map(saved.filter(isSavedClaim).map(({ claim }) => [claim.address, claim]))
-  const present = new Set(facts.config.pools.map(({ name }) => name))
-  const missing = saved.filter(({ kind, name }) => kind === 'IPAddressPool' && !present.has(name))
-  const { pools } = indexFacts({ ...factsAfter(facts, missing, now), claims, services: new Map() }, lbClass)
-  const shown = new Set(facts.services.values().flatMap(({ ips }) => ips))
-  const isMeant = (ip: Ip): boolean => {
+  const poolNames = new Set(facts.config.pools.map(({ name }) => name))
+  const missingPools = saved.filter(({ kind, name }) => kind === 'IPAddressPool' && !poolNames.has(name))
+  const { pools } = indexFacts({ ...factsAfter(facts, missingPools, now), claims, services: new Map() }, lbClass)
+  const ipsInUse = new Set(facts.services.values().flatMap(({ ips }) => ips))
+  const isIntended = (ip: Ip): boolean => {
     const pool = pools?.find(ip)?.pool
-    return pool?.view.nodeIps?.has(ip) === true && (shown.has(ip) || pool.lowestFree(familyOf(ip)) === undefined)
+    return pool?.view.nodeIps?.has(ip) === true && (ipsInUse.has(ip) || pool.lowestFree(familyOf(ip)) === undefined)
   }
-  return new Set(claims.keys().filter(isMeant))
+  return new Set(claims.keys().filter(isIntended))
 }
 
-/** A saved reservation may have another name or other addresses by now. If it is for other Services, it counts as a new one. */
+/**
+ * Returns the names under which a saved reservation exists now, since it may have been renamed or given other addresses. A
+ * reservation of the same name that is now for other Services counts as a new one.
+ */
 function findPresentNames(saved: ReservationView, present: ClusterFacts['reservations']): readonly string[] {
   if (saved.netbox !== undefined) return [OF_NETBOX]
-  const termsOf = ({ spec }: ReservationView) => ({ ...spec, addresses: undefined })
-  const isUnchanged = isDeepStrictEqual(termsOf(present.get(saved.name) ?? saved), termsOf(saved))
+  const specWithoutAddresses = ({ spec }: ReservationView) => ({ ...spec, addresses: undefined })
+  const isUnchanged = isDeepStrictEqual(specWithoutAddresses(present.get(saved.name) ?? saved), specWithoutAddresses(saved))
   const duplicates = [...present.values()].filter(({ spec }) => isDeepStrictEqual(spec, saved.spec))
   return [...(isUnchanged ? [saved] : []), ...duplicates].map(({ name }) => name)
 }
 
-/** `facts` have the restored pools and reservations. Services that use an address are left aside here, because they may move. */
+/**
+ * Checks each holder of each saved claim. `facts` must include the restored pools and reservations. Services that now use an
+ * address are ignored, because they can be moved away.
+ */
 export function findOutranked(saved: readonly Saved[], facts: ClusterFacts, { lbClass, now }: RestoreContext): Outranked {
   const claims = saved.filter(isSavedClaim)
   const index = indexFacts({ ...factsAfter(facts, claims, now), services: new Map() }, lbClass)

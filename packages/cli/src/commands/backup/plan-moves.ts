@@ -1,6 +1,6 @@
 /**
- * Plans a late restore: the moves that give Services the addresses of the backup, although they have others by now. The controller's rules
- * for moves are simulated, and a Service that would not arrive is taken out, until all others do.
+ * Plans the moves that give Services the addresses of the backup, although they have others by now. It simulates the controller,
+ * drops the Services that would not get their addresses, and repeats that until all remaining ones do.
  */
 
 import type { ClusterFacts } from '@clarion/cluster'
@@ -14,17 +14,22 @@ export interface ServiceMove {
   readonly service: ServiceKey
   readonly from: readonly Ip[]
   readonly to: readonly Ip[]
-  /** Kept: the Service does not exist yet, and its addresses are kept for it. */
+  /**
+   * - Returns: the Service gets its addresses of the backup.
+   * - MakesWay: it changes to other addresses, to free its present ones.
+   * - Kept: it does not exist yet, and its addresses are kept for it.
+   */
   readonly reason: 'Returns' | 'MakesWay' | 'Kept'
 }
 
 export interface MovePlan {
-  /** The prospects without these moves, and with them. */
+  /** The result for each saved address if no move is made. */
   readonly without: readonly AddressPrediction[]
+  /** The results after the moves, in the same order as `without`. */
   readonly predictions: readonly AddressPrediction[]
   readonly moves: readonly ServiceMove[]
   readonly sideEffects: readonly SideEffect[]
-  /** The claims with the moves that they must have. A claim without a move must lose its present one. */
+  /** The AddressClaims to write, each with its desired move. If a claim has no move here, its present move is withdrawn. */
   readonly orders: readonly ClaimView[]
 }
 
@@ -49,11 +54,14 @@ export function planMoves(backup: Backup, facts: ClusterFacts, context: RestoreC
   }
 }
 
-/** The Services that miss an address, or that an earlier run has sent on their way. */
+/**
+ * Finds the Services that would not get a saved address, or whose move from an earlier run is unfinished. It skips a Service if
+ * one of its addresses is requested by another Service that did not share it in the backup.
+ */
 function findCandidates(predictions: readonly AddressPrediction[], index: AddressIndex): Returning {
   const byAddress = Map.groupBy(predictions, ({ address }) => address)
   const requesters = [...index.requesters].flatMap((key) => index.serviceOf(key) ?? [])
-  const isRequested = ({ address }: AddressPrediction) =>
+  const isRequestedByOther = ({ address }: AddressPrediction) =>
     requesters.some(
       ({ key, request }) =>
         request.ips.includes(address) && !byAddress.get(address)?.some((prediction) => prediction.service === key),
@@ -61,10 +69,11 @@ function findCandidates(predictions: readonly AddressPrediction[], index: Addres
   const needsMove = ({ service, address, result, remedy }: AddressPrediction) =>
     remedy !== null || (result !== 'Has' && index.claimAt(address)?.move?.to.has(service) === true)
   const byService = [...Map.groupBy(predictions, ({ service }) => service)]
-  const candidates = byService.filter(([, ofService]) => ofService.some(needsMove) && !ofService.some(isRequested))
+  const candidates = byService.filter(([, ofService]) => ofService.some(needsMove) && !ofService.some(isRequestedByOther))
   return new Map(candidates.map(([key, ofService]) => [key, ofService.map(({ address }) => address)]))
 }
 
+/** Returns the claims that need a move for the returning Services, preceded by the claims whose present move is obsolete. */
 function orderMoves({ claims }: Backup, returning: Returning, index: AddressIndex, now: number): readonly ClaimView[] {
   const ordered = claims.flatMap((saved) => {
     const move = findMove(saved, returning, index, now)
@@ -77,28 +86,32 @@ function orderMoves({ claims }: Backup, returning: Returning, index: AddressInde
   return [...withdrawn, ...ordered]
 }
 
-/** Nobody is evicted for a Service that does not exist, because it may have been deleted on purpose. */
+/**
+ * Builds the move that returns one address to its saved holders. Nobody is evicted for a Service that does not exist, because it
+ * may have been deleted on purpose.
+ */
 function findMove(
   { address, holders, overrides = [] }: ClaimView,
   returning: Returning,
   index: AddressIndex,
   now: number,
 ): Move | undefined {
-  const keys = holders.map(({ service }) => service)
-  const to = new Map(keys.filter((key) => returning.has(key)).map((key) => [key, returning.get(key) ?? []]))
+  const savedHolders = holders.map(({ service }) => service)
+  const to = new Map(savedHolders.filter((key) => returning.has(key)).map((key) => [key, returning.get(key) ?? []]))
   const existing = [...to.keys()].flatMap((key) => index.serviceOf(key) ?? [])
-  const inWay = new Set(existing.flatMap((view) => index.findInWay(address, view)))
-  const evicts = [...inWay].filter((key) => !returning.has(key) && !keys.includes(key))
+  const blockers = new Set(existing.flatMap((service) => index.findInWay(address, service)))
+  const evicts = [...blockers].filter((key) => !returning.has(key) && !savedHolders.includes(key))
   return to.size === 0 ? undefined : { at: now, to, evicts, overrides }
 }
 
+/** Makes a claim that only carries a move: it has no holders, and its cooldown has already ended. */
 function withoutHolders(claim: ClaimView): ClaimView {
   return { ...claim, sharing: undefined, holders: [], phase: 'Resting', cooldown: { for: undefined, since: 0, until: 0 } }
 }
 
 /**
- * A Service that only waits for another failing one gets a second try, because that one may then be evicted. HasOther may hide such a wait
- * for the other address of a dual-stack Service.
+ * Chooses the failing Services to drop from the plan, root causes first. If A fails only because B, which is also to return,
+ * still has A's IP, then only B is dropped: the next round may evict B.
  */
 function findHopeless({ predictions }: SimulatedRestore, returning: Returning): readonly ServiceKey[] {
   const failing = predictions.filter(({ service, remedy }) => remedy !== null && returning.has(service))

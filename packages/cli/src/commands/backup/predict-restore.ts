@@ -1,6 +1,7 @@
 /**
- * Asks the planner whether each Service gets back the address that it has in a backup. The simulation begins five minutes after the
- * restore, when other Services can take an address. Then a stand-in arrives for each Service that does not exist yet.
+ * Simulates the controller to predict whether each Service gets back the address that it has in a backup. The simulation begins
+ * five minutes after the restore, when other Services can take an address. It first reconciles the existing Services. Then it
+ * creates a "stand-in", a Service made up from the saved claims, for each one that does not exist yet.
  */
 
 import type { ClusterFacts } from '@clarion/cluster'
@@ -30,11 +31,12 @@ import { factsAfter, type RestoreContext, standInFor } from './restored-facts.ts
 export interface AddressPrediction {
   readonly service: ServiceKey
   readonly address: Ip
+  /** Has, Gets and Awaited are successes. Awaited means that the Service gets the address if it is created in time. */
   readonly result: 'Has' | 'Gets' | 'Awaited' | 'HasOther' | 'NotClaimed' | 'NotMoved' | 'NotOurs' | Refusal['why']
   /** The Service that has the address instead. */
   readonly by: ServiceKey | null
   readonly message: string
-  /** It is null if the Service has or gets the address. */
+  /** Tells the operator how to get the address back. It is null if the result is a success. */
   readonly remedy: string | null
 }
 
@@ -50,9 +52,10 @@ export interface SimulatedRestore {
 }
 
 /** One Service of the backup at the end of the simulation. */
-interface Simulated extends RestoreContext {
+interface SimulatedService extends RestoreContext {
+  /** The Service before the simulation, or its stand-in. */
   readonly view: ServiceView
-  /** Its addresses in the backup. */
+  /** The Service's addresses in the backup. */
   readonly ips: readonly Ip[]
   readonly decision: Decision | undefined
   readonly outranked: Outranked
@@ -61,17 +64,17 @@ interface Simulated extends RestoreContext {
 
 type Verdict = Omit<AddressPrediction, 'service' | 'address'>
 
-const REQUEST_IT = 'request this address by the annotation metallb.io/loadBalancerIPs'
+const REQUEST_ADDRESS = 'request this address by the annotation metallb.io/loadBalancerIPs'
 
-/** The usual remedies of these refusals lead to another address. */
+/** Replaces the usual remedies of these refusals, which would give the Service some address, but not the saved one. */
 const REMEDIES: Partial<Record<Refusal['why'], string>> = {
-  RequestChanged: `${REQUEST_IT}, in place of its present request`,
-  PoolChanged: `remove its annotation metallb.io/address-pool, and ${REQUEST_IT}`,
-  FamiliesChanged: `give it its former ipFamilies, and ${REQUEST_IT}`,
+  RequestChanged: `${REQUEST_ADDRESS}, in place of its present request`,
+  PoolChanged: `remove its annotation metallb.io/address-pool, and ${REQUEST_ADDRESS}`,
+  FamiliesChanged: `give it its former ipFamilies, and ${REQUEST_ADDRESS}`,
   NoPools: 'restore or create the pool of this address',
 }
 
-/** `facts` are those after the restore. */
+/** Predicts one result for each holder of each saved claim. `facts` must already include the restored objects. */
 export function simulateRestore(
   { claims: saved, outranked }: Backup,
   facts: ClusterFacts,
@@ -81,8 +84,8 @@ export function simulateRestore(
   const holdings = saved.flatMap((claim) => claim.holders.map(({ service }) => ({ service, claim })))
   const byService = Map.groupBy(holdings, ({ service }) => service)
   const claimsOf = (key: ServiceKey) => byService.get(key)?.map(({ claim }) => claim) ?? []
-  const viewOf = (key: ServiceKey) => facts.services.get(key) ?? standInFor(key, claimsOf(key), lbClass)
-  const services = new Map([...facts.services, ...byService.keys().map((key) => [key, viewOf(key)] as const)])
+  const serviceOrStandIn = (key: ServiceKey) => facts.services.get(key) ?? standInFor(key, claimsOf(key), lbClass)
+  const services = new Map([...facts.services, ...byService.keys().map((key) => [key, serviceOrStandIn(key)] as const)])
   const after = { ...factsAfter(facts, [], now), services, config: withoutServiceSelectors(facts.config) }
   const scene = { before: facts, after, lbClass, now: now + CLAIM_WAITS_MS, assumesSync: true }
   const simulation = new Simulation(scene)
@@ -95,7 +98,7 @@ export function simulateRestore(
       const simulated = {
         ...context,
         outranked,
-        view: viewOf(service),
+        view: serviceOrStandIn(service),
         ips,
         decision: decisions.get(service),
         index: simulation.index,
@@ -107,53 +110,54 @@ export function simulateRestore(
   return { predictions, index: simulation.index }
 }
 
-function describeSuccess(address: Ip, simulated: Simulated, facts: ClusterFacts): Verdict | undefined {
+/** Returns undefined if the Service neither keeps nor gets the address. */
+function describeSuccess(address: Ip, simulated: SimulatedService, facts: ClusterFacts): Verdict | undefined {
   const { view, decision, index, now, outranked } = simulated
-  const good = (result: Verdict['result'], message: string): Verdict => ({ result, by: null, message, remedy: null })
-  const gets = addressesOf(decision).includes(address)
-  const moves = decision !== undefined && 'lost' in decision && decision.lost !== undefined
-  if (view.ips.includes(address) && (gets || !moves)) return good('Has', 'it has the address')
-  if (!gets) return undefined
-  const although = describeCaveat(address, index)
-  if (facts.services.has(view.key)) return good('Gets', `it gets the address${although}`)
-  // Without a claim that names it, the stand-in was only lucky.
+  const success = (result: Verdict['result'], message: string): Verdict => ({ result, by: null, message, remedy: null })
+  const getsAddress = addressesOf(decision).includes(address)
+  const losesAddress = decision !== undefined && 'lost' in decision && decision.lost !== undefined
+  if (view.ips.includes(address) && (getsAddress || !losesAddress)) return success('Has', 'it has the address')
+  if (!getsAddress) return undefined
+  const caveat = describeCaveat(address, index)
+  if (facts.services.has(view.key)) return success('Gets', `it gets the address${caveat}`)
+  // The Service does not exist yet. Unless a claim keeps the address for it, another Service could take the address first.
   const claim = facts.claims.get(address)
   const until = awaitsUntil(claim, view, now) ?? (claim?.cooldown?.for === view.key ? claim.cooldown.until : undefined)
   const isOfNode = 'node' in (outranked.get(address)?.get(view.key) ?? {}) // The stand-in got it only by its request.
   if (until === undefined || isOfNode) return undefined
   const when = until === now + RESTORED_COOLDOWN_MS ? 'within a day' : `before ${timeText(until)}`
-  return good('Awaited', `it gets the address if you create it ${when}${although}${describeFullQuota(address, simulated)}`)
+  return success('Awaited', `it gets the address if you create it ${when}${caveat}${describeFullQuota(address, simulated)}`)
 }
 
-function describeFullQuota(address: Ip, { view: { namespace }, index }: Simulated): string {
-  const full = index.constraints.counts.whyNotGainAny(index.poolAt(address)?.name ?? '', familyOf(address), namespace)
-  if (full?.why !== 'QuotaExceeded') return ''
-  return `. Its claim counts in the full quota ${full.quota}, but blocks other Services of ${namespace} for only five minutes`
+function describeFullQuota(address: Ip, { view: { namespace }, index }: SimulatedService): string {
+  const refusal = index.constraints.counts.whyNotGainAny(index.poolAt(address)?.name ?? '', familyOf(address), namespace)
+  if (refusal?.why !== 'QuotaExceeded') return ''
+  return `. Its claim counts in the full quota ${refusal.quota}, but blocks other Services of ${namespace} for only five minutes`
 }
 
 function describeCaveat(address: Ip, index: AddressIndex): string {
   const { constraints } = index
   const pool = index.poolAt(address)?.name ?? ''
   const reservation = constraints.reserved.of(address)
-  const closed = whyNetBoxClosed(reservation, spanOf(address))
-  if (constraints.isShared(pool) && (closed ?? constraints.whyUnseen(pool, address)) !== undefined)
+  const netBoxReason = whyNetBoxClosed(reservation, spanOf(address))
+  if (constraints.isShared(pool) && (netBoxReason ?? constraints.whyUnseen(pool, address)) !== undefined)
     return ', once a sync with NetBox shows that no other cluster has it'
   if (reservation?.mode !== 'Exclude') return ''
-  return `, although ${closed === undefined ? `the reservation ${reservation.name} excludes it` : `it is unavailable in NetBox: ${closed}`}`
+  return `, although ${netBoxReason === undefined ? `the reservation ${reservation.name} excludes it` : `it is unavailable in NetBox: ${netBoxReason}`}`
 }
 
-/** The remedy applies if no move helps. */
-function describeTaken(address: Ip, by: ServiceKey, simulated: Simulated, { services }: ClusterFacts): Verdict {
+/** Describes that the Service `by` blocks the address. The remedy is for the case that `--move` cannot free it. */
+function describeTaken(address: Ip, by: ServiceKey, simulated: SimulatedService, { services }: ClusterFacts): Verdict {
   const { view } = simulated
-  const user = services.get(by)
-  const taken = (message: string, first: string): Verdict => ({
+  const occupant = services.get(by)
+  const taken = (message: string, firstStep: string): Verdict => ({
     result: 'AddressTaken',
     by,
     message,
-    remedy: `${first}, and repeat the command`,
+    remedy: `${firstStep}, and repeat the command`,
   })
-  if (user?.request.ips.includes(address)) return taken(`${by} requests the address`, `remove that request from ${by}`)
-  const message = user?.ips.includes(address)
+  if (occupant?.request.ips.includes(address)) return taken(`${by} requests the address`, `remove that request from ${by}`)
+  const message = occupant?.ips.includes(address)
     ? `${by} has the address`
     : `the address is kept for ${by}, or that Service takes it after five minutes`
   if (!services.has(view.key)) return taken(message, `create ${view.key}`)
@@ -161,14 +165,16 @@ function describeTaken(address: Ip, by: ServiceKey, simulated: Simulated, { serv
   return taken(message + why, remedy)
 }
 
-/** Says which range has no address to which the Service `by` could make way. */
+/**
+ * Explains why the Service `by` has no other address to move to. `why` is a clause to append to the message, and may be empty.
+ */
 function describeLackOfRoom(
   address: Ip,
   by: ServiceKey,
-  { index, now, namespace }: Simulated,
+  { index, now, namespace }: SimulatedService,
 ): { readonly why: string; readonly remedy: string } {
-  const user = index.serviceOf(by)
-  const refusal = user && whyNoWayOut(address, user, index, now)
+  const occupant = index.serviceOf(by)
+  const refusal = occupant && whyNoWayOut(address, occupant, index, now)
   const add = `add a free address for ${by} to`
   if (refusal?.why === 'ReservationExhausted')
     return { why: ', and its reservation has no other', remedy: `${add} AddressReservation ${refusal.reservation}` }
@@ -182,39 +188,43 @@ function describeLackOfRoom(
   }
 }
 
-function describeFailure({ address, holders }: ClaimView, simulated: Simulated, facts: ClusterFacts): Verdict {
+function describeFailure({ address, holders }: ClaimView, simulated: SimulatedService, facts: ClusterFacts): Verdict {
   const { view, ips, decision, index, namespace, outranked } = simulated
-  const bad = (result: Verdict['result'], message: string, remedy: string): Verdict => ({ result, by: null, message, remedy })
+  const failure = (result: Verdict['result'], message: string, remedy: string): Verdict => ({ result, by: null, message, remedy })
   const outranking = outranked.get(address)?.get(view.key)
   if (outranking !== undefined) return { result: outranking.why, by: null, ...describeOutranking(outranking) }
-  const other = ips.find((ip) => outranked.get(ip)?.has(view.key))
-  if (other !== undefined) {
+  const outrankedIp = ips.find((ip) => outranked.get(ip)?.has(view.key))
+  if (outrankedIp !== undefined) {
     const result = view.ips.length > 0 ? 'HasOther' : 'NotClaimed'
-    return bad(result, `it cannot have its other address ${other}`, `${REQUEST_IT}, with a free one of the other family`)
+    return failure(
+      result,
+      `it cannot have its other address ${outrankedIp}`,
+      `${REQUEST_ADDRESS}, with a free one of the other family`,
+    )
   }
   const rivals = [...index.findInWay(address, view), index.claimAt(address)?.cooldown?.for]
   const by = rivals.find((key) => !holders.some(({ service }) => service === key))
-  const misfit = whyNotKeep(ips, view, index, { ignoresHolders: true })
+  const refusalEvenIfFree = whyNotKeep(ips, view, index, { ignoresHolders: true })
   const isOurs = index.serviceOf(view.key) !== undefined
-  if (by !== undefined && misfit === undefined && isOurs) return describeTaken(address, by, simulated, facts)
+  if (by !== undefined && refusalEvenIfFree === undefined && isOurs) return describeTaken(address, by, simulated, facts)
   if (decision === undefined || !('ips' in decision))
-    return bad('NotOurs', 'it is no load balancer of this installation', 'correct its type or its loadBalancerClass')
-  const refusal = misfit ?? whyNotKeep(ips, view, index) ?? ('refusal' in decision ? decision.refusal : undefined)
+    return failure('NotOurs', 'it is no load balancer of this installation', 'correct its type or its loadBalancerClass')
+  const refusal = refusalEvenIfFree ?? whyNotKeep(ips, view, index) ?? ('refusal' in decision ? decision.refusal : undefined)
   const remedy = findRemedy(address, refusal, namespace)
   const keepsOther = view.ips.length > 0 && !view.ips.includes(address) && refusal?.why !== 'OutsideEveryPool'
-  if (keepsOther) return bad('HasOther', `it keeps ${view.ips.join(' and ')}`, remedy)
+  if (keepsOther) return failure('HasOther', `it keeps ${view.ips.join(' and ')}`, remedy)
   return refusal === undefined
-    ? bad('NotClaimed', 'no claim keeps the address for it', remedy)
-    : bad(refusal.why, refusalMessage(refusal), remedy)
+    ? failure('NotClaimed', 'no claim keeps the address for it', remedy)
+    : failure(refusal.why, refusalMessage(refusal), remedy)
 }
 
 function findRemedy(address: Ip, refusal: Refusal | undefined, namespace: string): string {
-  if (refusal === undefined) return REQUEST_IT
+  if (refusal === undefined) return REQUEST_ADDRESS
   if ('by' in refusal && refusal.ip !== address) return `first free its other address ${refusal.ip}`
   return REMEDIES[refusal.why] ?? remedyFor(refusal, namespace)
 }
 
-/** The labels of a missing Service are unknown, and they fitted its pool before. */
+/** Drops the pools' Service selectors. A stand-in has no labels and would fail them, although the real Service matched before. */
 function withoutServiceSelectors(config: ClusterFacts['config']): ClusterFacts['config'] {
   const pools = config.pools.map((pool) => {
     const { serviceAllocation } = pool.spec

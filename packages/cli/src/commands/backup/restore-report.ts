@@ -1,4 +1,4 @@
-/** What `clarion restore` reports, and its text. */
+/** The report of `clarion restore`, and its rendering as text. */
 
 import { nameSome } from '@clarion/diagnosis'
 import { table } from '../../output/table.ts'
@@ -11,12 +11,13 @@ export interface RestoredObject {
   readonly kind: string
   readonly name: string
   /**
-   * Differs: it exists with another spec, and stays so. Skipped: nothing needs it, or it is a pool behind a refusal. LeftOut: it would make
-   * the configuration invalid, or it is a claim whose address belongs to others by now.
+   * - Differs: the object exists with another spec, and is not changed.
+   * - Skipped: nothing needs it, or it is a pool and the cluster has refused a claim or a reservation.
+   * - LeftOut: it would make the configuration invalid, or it is a claim whose address belongs to others by now.
    */
   readonly result: 'Created' | 'Exists' | 'Differs' | 'Skipped' | 'LeftOut' | 'Refused'
   readonly message: string | null
-  /** Those of the API server and its webhooks. */
+  /** The warnings of the API server and its webhooks. */
   readonly warnings: readonly string[]
 }
 
@@ -27,15 +28,15 @@ export interface RestoreReport {
   /** The moves that were made, or that `moveCommand` would make. */
   readonly moves: readonly ServiceMove[]
   readonly sideEffects: readonly SideEffect[]
-  /** It is null unless Ctrl-C has ended the moves. */
+  /** The state of the moves if Ctrl-C has interrupted them, and otherwise null. */
   readonly interruption: Interruption | null
-  /** It withdraws all moves that are ordered. */
+  /** The shell command that withdraws all pending moves. */
   readonly withdrawCommand: string
-  /** It is null if the moves were made, or if there are none. */
+  /** The shell command that makes the moves. It is null if they were made, or if there are none. */
   readonly moveCommand: string | null
   /** BGPPeers name these Secrets, and the backup does not have them. */
   readonly secretsLeftOut: readonly string[]
-  /** Objects of other kinds in the file. */
+  /** The objects in the file that are not Clarion's. */
   readonly ignored: readonly string[]
 }
 
@@ -61,27 +62,27 @@ const MEANINGS: Readonly<Record<ServiceMove['reason'], string>> = {
 
 type Moves = Pick<MovePlan, 'moves' | 'sideEffects'>
 
-/** A Service that is only affected has a row without addresses. */
+/** Renders one row per Service. A Service that has only side effects gets no addresses in its row. */
 function tableOfMoves({ moves, sideEffects }: Moves): string {
   const effects = Map.groupBy(sideEffects, ({ service }) => service)
-  const moving = new Map(moves.map((move) => [move.service, move]))
-  const rows = [...new Set([...moving.keys(), ...effects.keys()])].sort().map((service) => {
-    const move = moving.get(service)
+  const movesByService = new Map(moves.map((move) => [move.service, move]))
+  const rows = [...new Set([...movesByService.keys(), ...effects.keys()])].sort().map((service) => {
+    const move = movesByService.get(service)
     const meanings = [...(move ? [MEANINGS[move.reason]] : []), ...(effects.get(service) ?? []).map(({ message }) => message)]
     return [service, move?.from.join() || '-', move?.to.join() || '-', meanings.join('; ')]
   })
   return table(['SERVICE', 'FROM', 'TO', 'MEANING'], rows)
 }
 
-/** What `--move` is about to do. `creates` are the objects that the cluster lacks. */
+/** Tells the operator what `--move` is about to do. `creates` are the objects that the cluster lacks. */
 export function renderIntent(
   plan: Moves,
   creates: readonly Pick<RestoredObject, 'kind' | 'name'>[],
   withdrawCommand: string,
 ): string {
-  const named = creates.filter(({ kind }) => kind !== 'AddressClaim').map(idOf)
+  const ids = creates.filter(({ kind }) => kind !== 'AddressClaim').map(idOf)
   return [
-    ...(named.length > 0 ? [`These objects are created now: ${named.join(', ')}.`] : []),
+    ...(ids.length > 0 ? [`These objects are created now: ${ids.join(', ')}.`] : []),
     'These moves are ordered now. A Service that moves loses its open connections.',
     tableOfMoves(plan).trimEnd(),
     'Ctrl-C withdraws the moves that have not begun. If the command ends in another way, withdraw them with:',
@@ -104,10 +105,10 @@ function describeInterruption({ interruption, moves }: RestoreReport): readonly 
 function describeMoves(report: RestoreReport): readonly string[] {
   const { moves, moveCommand } = report
   if (moves.length === 0) return []
-  const listed = tableOfMoves(report)
-  if (moveCommand === null) return ['', 'These moves were made:', listed]
+  const movesTable = tableOfMoves(report)
+  if (moveCommand === null) return ['', 'These moves were made:', movesTable]
   const advice = 'A Service that moves loses its open connections. To make these moves, run:'
-  return ['', 'These moves would give Services their addresses back:', listed, advice, `  ${moveCommand}`]
+  return ['', 'These moves would give Services their addresses back:', movesTable, advice, `  ${moveCommand}`]
 }
 
 function describeRemedies(

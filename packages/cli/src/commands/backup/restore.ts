@@ -32,10 +32,10 @@ export interface RestoreTarget extends Omit<MovingCluster, 'announce'>, Pick<Res
 }
 
 /** At a terminal, the operator has this long to read the table before the moves are ordered. */
-const READING_MS = 5_000
-const LONGEST_WARNING = 1_000
-/** Without one of these objects, the pools could give a saved address to another Service. */
-const GUARDS: readonly string[] = ['AddressClaim', 'AddressReservation']
+const REVIEW_PAUSE_MS = 5_000
+const MAX_WARNING_CHARS = 1_000
+/** These kinds protect the saved addresses. If such an object is missing, a pool could give its address to another Service. */
+const PROTECTING_KINDS: readonly string[] = ['AddressClaim', 'AddressReservation']
 
 export async function restore(
   path: string,
@@ -46,14 +46,14 @@ export async function restore(
   const { client, facts, namespace, installation } = connection
   if (client === undefined) throw new CommandRefused('A folder of manifests is its own backup: copy it back with its .clarion.')
   const { saved, ignored } = await readBackupFile(path)
-  const reading = { client, namespace, kinds: NEEDED, speakerSelector: options.speakerLabels }
+  const readOptions = { client, namespace, kinds: NEEDED, speakerSelector: options.speakerLabels }
   const readAfter = async (ms: number, stop?: AbortSignal) => {
     await pause(ms, stop)
-    const { facts: read, unread } = await readApi({
-      ...reading,
+    const { facts: freshFacts, unread } = await readApi({
+      ...readOptions,
       backsUpServices: installation !== undefined && backsUpServices(installation),
     })
-    if (unread[0] === undefined) return read
+    if (unread[0] === undefined) return freshFacts
     throw new CommandRefused(
       `${whyUnread(unread[0], installation)} The controller goes on with the moves. Repeat the command to see the result.`,
     )
@@ -63,8 +63,8 @@ export async function restore(
   const tell = async (text: string) => {
     warn(text)
     if (!process.stderr.isTTY) return
-    warn(`The moves begin in ${READING_MS / 1_000} s.\n`)
-    await pause(READING_MS, stop)
+    warn(`The moves begin in ${REVIEW_PAUSE_MS / 1_000} s.\n`)
+    await pause(REVIEW_PAUSE_MS, stop)
   }
   const { clarion, kubectl } = commandsAt(options)
   const commands = {
@@ -79,21 +79,22 @@ export async function restoreSaved(file: readonly Saved[], target: RestoreTarget
   const { facts, dryRun, withdrawCommand } = target
   const saved = noteOverrides(file, facts, target)
   const announce = createAnnouncer(target)
-  const intent = target.move && !dryRun ? await createAndPlan(saved, target, async () => outcome('Created')) : undefined
-  if (intent !== undefined) await announce(intent.plan, intent.created)
-  const { objects, backup, plan } = await createAndPlan(saved, target, (entry) => create(entry, target), intent)
-  const mayMove = target.move && !objects.some(({ kind, result }) => result === 'Refused' && GUARDS.includes(kind))
-  const made = mayMove && !dryRun ? await makeMoves(plan, backup, { ...target, announce }) : undefined
-  const { moves, sideEffects, predictions } = made ?? (mayMove ? plan : offerMoves(plan, target.moveCommand))
+  // The operator must see the moves before the first write, so they are first planned as if every creation succeeded.
+  const preview = target.move && !dryRun ? await createAndPlan(saved, target, async () => outcome('Created')) : undefined
+  if (preview !== undefined) await announce(preview.plan, preview.created)
+  const { objects, backup, plan } = await createAndPlan(saved, target, (entry) => create(entry, target), preview)
+  const mayMove = target.move && !objects.some(({ kind, result }) => result === 'Refused' && PROTECTING_KINDS.includes(kind))
+  const madeMoves = mayMove && !dryRun ? await makeMoves(plan, backup, { ...target, announce }) : undefined
+  const { moves, sideEffects, predictions } = madeMoves ?? (mayMove ? plan : offerMoves(plan, target.moveCommand))
   return {
     dryRun,
     objects,
     addresses: predictions,
     moves,
     sideEffects,
-    interruption: made?.interruption ?? null,
+    interruption: madeMoves?.interruption ?? null,
     withdrawCommand,
-    moveCommand: made === undefined && moves.length > 0 ? target.moveCommand : null,
+    moveCommand: madeMoves === undefined && moves.length > 0 ? target.moveCommand : null,
     secretsLeftOut: passwordSecretsOf(saved).filter((name) => !saved.some((entry) => idOf(entry) === `Secret/${name}`)),
   }
 }
@@ -105,19 +106,22 @@ interface Planned {
   readonly plan: MovePlan
 }
 
-/** The plan of `intent` is used again if the same objects were created, or if the operator has interrupted their creation. */
+/**
+ * Creates the missing objects, and plans the moves. It reuses the plan of `preview` if the same objects were created, or if the
+ * operator has interrupted their creation.
+ */
 async function createAndPlan(
   saved: readonly Saved[],
   target: RestoreTarget,
   createOne: Create,
-  intent?: Planned,
+  preview?: Planned,
 ): Promise<Planned> {
   const { outcomes, outranked } = await createMissing(saved, target, createOne)
   const objects = Array.from(outcomes, ([{ kind, name }, outcome]) => ({ kind, name, ...outcome }))
   const created = saved.filter((entry) => outcomes.get(entry)?.result === 'Created')
   const backup = { claims: saved.flatMap(({ claim }) => claim ?? []), outranked }
-  const isForeseen = intent !== undefined && (target.stop.aborted || isDeepStrictEqual(created, intent.created))
-  const plan = isForeseen ? intent.plan : planMoves(backup, factsAfter(target.facts, created, target.now), target)
+  const reusesPreview = preview !== undefined && (target.stop.aborted || isDeepStrictEqual(created, preview.created))
+  const plan = reusesPreview ? preview.plan : planMoves(backup, factsAfter(target.facts, created, target.now), target)
   return { objects, created, backup, plan }
 }
 
@@ -135,7 +139,10 @@ function createAnnouncer({
   }
 }
 
-/** The command becomes the remedy wherever it helps. Other Services learn what would still be in their way. */
+/**
+ * Prepares the report for a run that makes no moves. `command` becomes the remedy of each failure that the moves would solve. The
+ * other failures show what would still be in the way after the moves.
+ */
 function offerMoves(
   { without, predictions, moves, sideEffects }: MovePlan,
   command: string,
@@ -155,6 +162,7 @@ type Create = (entry: Saved) => Promise<Outcome>
 
 const outcome = (result: Outcome['result'], message: string | null = null): Outcome => ({ result, message, warnings: [] })
 
+/** Creates the saved objects kind by kind, except those that exist, are not needed or would do harm. */
 async function createMissing(
   saved: readonly Saved[],
   target: RestoreTarget,
@@ -163,60 +171,64 @@ async function createMissing(
   const { client, facts, namespace } = target
   const present = new Map((await readSaved(client, namespace)).saved.map((entry) => [idOf(entry), entry]))
   const outcomes = new Map<Saved, Outcome>()
-  const thoseWith = (result: Outcome['result']) => saved.filter((entry) => outcomes.get(entry)?.result === result)
+  const entriesWith = (result: Outcome['result']) => saved.filter((entry) => outcomes.get(entry)?.result === result)
   const findHarmfulOf = (kind: Saved['kind']) => {
     const missing = saved.filter((entry) => entry.kind === kind && !present.has(idOf(entry)))
-    return findHarmful(missing, withSaved(facts.config, [...present.values(), ...thoseWith('Created')]), facts)
+    return findHarmful(missing, withSaved(facts.config, [...present.values(), ...entriesWith('Created')]), facts)
   }
   const harmfulPools = findHarmfulOf('IPAddressPool')
-  const withoutPool = Array.from(harmfulPools.keys(), ({ name }) => exclusionNameOf(name))
-  const lacksPool = ({ name, reservation }: Saved) => reservation?.netbox !== undefined && withoutPool.includes(name)
-  const coming = saved.filter((entry) => !present.has(idOf(entry)) && !harmfulPools.has(entry) && !lacksPool(entry))
-  const outranked = findOutranked(saved, factsAfter(facts, coming, target.now), target)
-  const shownBy = new Map(facts.services.values().flatMap((view) => view.ips.map((ip) => [ip, view] as const)))
-  const restoreOne = async (entry: Saved, harm: string | undefined): Promise<Outcome> => {
+  const orphanedExclusions = Array.from(harmfulPools.keys(), ({ name }) => exclusionNameOf(name))
+  const lacksPool = ({ name, reservation }: Saved) => reservation?.netbox !== undefined && orphanedExclusions.includes(name)
+  const toCreate = saved.filter((entry) => !present.has(idOf(entry)) && !harmfulPools.has(entry) && !lacksPool(entry))
+  const outranked = findOutranked(saved, factsAfter(facts, toCreate, target.now), target)
+  const serviceByIp = new Map(facts.services.values().flatMap((service) => service.ips.map((ip) => [ip, service] as const)))
+  const restoreOne = async (entry: Saved, configFault: string | undefined): Promise<Outcome> => {
     const { kind, claim, object } = entry
-    const there = present.get(idOf(entry))
-    if (there !== undefined)
-      return outcome(claim !== undefined || isDeepStrictEqual(there.object.spec, object.spec) ? 'Exists' : 'Differs')
-    if (harm !== undefined) return outcome('LeftOut', `it would make the configuration invalid: ${harm}`)
-    if (claim !== undefined && !isNeeded(claim, shownBy.get(claim.address), target)) return outcome('Skipped')
+    const existing = present.get(idOf(entry))
+    if (existing !== undefined)
+      return outcome(claim !== undefined || isDeepStrictEqual(existing.object.spec, object.spec) ? 'Exists' : 'Differs')
+    if (configFault !== undefined) return outcome('LeftOut', `it would make the configuration invalid: ${configFault}`)
+    if (claim !== undefined && !isClaimNeeded(claim, serviceByIp.get(claim.address), target)) return outcome('Skipped')
     const refusals = claim?.holders.map(({ service }) => outranked.get(claim.address)?.get(service)) ?? []
     if (refusals[0] !== undefined && !refusals.includes(undefined))
       return outcome('LeftOut', describeOutranking(refusals[0]).message)
     if (lacksPool(entry)) return outcome('Skipped', 'its pool is left out')
-    if (kind === 'IPAddressPool' && thoseWith('Refused').some((refused) => GUARDS.includes(refused.kind)))
+    if (kind === 'IPAddressPool' && entriesWith('Refused').some((refused) => PROTECTING_KINDS.includes(refused.kind)))
       return outcome('Skipped', 'pools are created only after all claims and reservations')
     return createOne(entry)
   }
   for (const kind of SAVED_KINDS) {
-    const those = saved.filter((entry) => entry.kind === kind)
+    const entries = saved.filter((entry) => entry.kind === kind)
     const harmful = findHarmfulOf(kind)
-    const done = await mapInBatches(
-      those,
+    const results = await mapInBatches(
+      entries,
       async (entry) => [entry, await restoreOne(entry, harmful.get(entry))] as const,
       target.stop,
     )
-    for (const [entry, outcome] of done) outcomes.set(entry, outcome)
+    for (const [entry, outcome] of results) outcomes.set(entry, outcome)
   }
   return { outcomes, outranked }
 }
 
-/** A controller before 0.7 would let the claim take the address from `user`, whose status shows it. */
-function isNeeded(
+/**
+ * A saved claim is needed if its cooldown still runs, or if a holder may still want the address. But it is skipped if `occupant`,
+ * whose status has the address, is not a holder: a controller before 0.7 would take the address from that Service.
+ */
+function isClaimNeeded(
   { address, holders, cooldown }: ClaimView,
-  user: ServiceView | undefined,
+  occupant: ServiceView | undefined,
   { facts, now }: RestoreTarget,
 ): boolean {
-  if (user !== undefined && !holders.some(({ service }) => service === user.key)) return false
-  const mayWantIt = (view: ServiceView | undefined) =>
-    view === undefined || (view.ips.length === 0 && (view.request.ips.length === 0 || view.request.ips.includes(address)))
-  return (cooldown?.until ?? 0) > now || holders.some(({ service }) => mayWantIt(facts.services.get(service)))
+  if (occupant !== undefined && !holders.some(({ service }) => service === occupant.key)) return false
+  const mayWantAddress = (service: ServiceView | undefined) =>
+    service === undefined ||
+    (service.ips.length === 0 && (service.request.ips.length === 0 || service.request.ips.includes(address)))
+  return (cooldown?.until ?? 0) > now || holders.some(({ service }) => mayWantAddress(facts.services.get(service)))
 }
 
 async function create(saved: Saved, { client, namespace, dryRun }: RestoreTarget): Promise<Outcome> {
   const answer = await createSaved(client, saved, namespace, dryRun)
-  if (answer.ok) return { ...outcome('Created'), warnings: answer.warnings.map((text) => printable(text, LONGEST_WARNING)) }
+  if (answer.ok) return { ...outcome('Created'), warnings: answer.warnings.map((text) => printable(text, MAX_WARNING_CHARS)) }
   return answer.reason === 'AlreadyExists' ? outcome('Exists') : outcome('Refused', answer.message)
 }
 
@@ -225,14 +237,15 @@ function namesSecret(peer: unknown, secret: PlainObject): boolean {
   return namespaces.size <= 1 && textAt(peer, 'spec', 'passwordSecret', 'name') === textAt(secret, 'metadata', 'name')
 }
 
-/** Also reads what `kubectl get -o yaml` prints, and a folder of such files. */
+/** Reads a backup. It also accepts the output of `kubectl get -o yaml`, and a folder of such files. */
 async function readBackupFile(path: string): Promise<{ readonly saved: readonly Saved[]; readonly ignored: readonly string[] }> {
   const refuse = (why: string) => new CommandRefused(`${path} is no complete backup, so nothing was restored: ${why}.`)
   const { objects, unread } = objectsOf(await readFiles([path]))
   if (unread[0] !== undefined) throw refuse(`${unread[0].where}: ${unread[0].message}`)
   const saved: Saved[] = []
   const ignored: string[] = []
-  // The speakers may read every Secret of Clarion's namespace, and a wide export has those of applications too.
+  // Only Secrets that a BGPPeer names are restored. An export may also have those of applications, and in Clarion's namespace the
+  // speakers could read them.
   const peers = objects.filter((object) => savedKindOf(object) === 'BGPPeer')
   const isForeignSecret = (object: PlainObject) => object.kind === 'Secret' && !peers.some((peer) => namesSecret(peer, object))
   for (const object of objects) {
@@ -240,8 +253,9 @@ async function readBackupFile(path: string): Promise<{ readonly saved: readonly 
     if (isCutOff) throw refuse('it is cut off, or has something that is no Kubernetes object')
     const kind = isForeignSecret(object) ? undefined : savedKindOf(object)
     const entry = kind && asSaved(kind, object)
-    const home = object.kind === 'Secret' && textAt(object, 'metadata', 'namespace')
-    if (kind === undefined) ignored.push(`${object.kind}/${textAt(object, 'metadata', 'name')}${home ? ` in ${home}` : ''}`)
+    const secretNamespace = object.kind === 'Secret' && textAt(object, 'metadata', 'namespace')
+    if (kind === undefined)
+      ignored.push(`${object.kind}/${textAt(object, 'metadata', 'name')}${secretNamespace ? ` in ${secretNamespace}` : ''}`)
     else if (entry !== undefined && 'invalid' in entry) throw refuse(entry.invalid)
     else if (entry !== undefined) saved.push(entry)
   }

@@ -25,7 +25,7 @@ export interface RestoreContext {
 
 const isConfigKind = (kind: string): kind is ConfigKind => kind in NO_LISTS
 
-/** It leaves out the objects of other kinds, and unreadable ones, as the controller does. */
+/** Adds saved objects to the configuration. Like the controller, it ignores other kinds and objects that cannot be parsed. */
 export function withSaved(config: ConfigObjects, saved: readonly Saved[]): ConfigObjects {
   let lists = listsOf(config)
   for (const { kind, name, object } of saved) {
@@ -36,31 +36,35 @@ export function withSaved(config: ConfigObjects, saved: readonly Saved[]): Confi
   return configObjectsOf(lists)
 }
 
-/** Returns the objects that add a fault, each with its sentence. Of two objects that contradict each other, the first one is fine. */
+/**
+ * Returns the missing objects that would add a validation error to the configuration, each with the error's message. Of two
+ * objects that contradict each other, only the second is returned.
+ */
 export function findHarmful(
   missing: readonly Saved[],
   config: ConfigObjects,
   networks: ClusterNetworks,
 ): ReadonlyMap<Saved, string> {
   const faultsOf = (objects: ConfigObjects) => {
-    const read = readConfig(objects, networks)
-    return [...('faults' in read ? read.faults : []), ...read.bgpFaults]
+    const result = readConfig(objects, networks)
+    return [...('faults' in result ? result.faults : []), ...result.bgpFaults]
   }
-  const placeOf = ({ fault, object, field }: ConfigFault) => `${fault} ${object} ${field}`
-  const known = new Set(faultsOf(config).map(placeOf))
-  const findNewFault = (objects: ConfigObjects) => faultsOf(objects).find((fault) => !known.has(placeOf(fault)))
+  const faultIdOf = ({ fault, object, field }: ConfigFault) => `${fault} ${object} ${field}`
+  const existingFaults = new Set(faultsOf(config).map(faultIdOf))
+  const findNewFault = (objects: ConfigObjects) => faultsOf(objects).find((fault) => !existingFaults.has(faultIdOf(fault)))
   const harmful = new Map<Saved, string>()
   if (findNewFault(withSaved(config, missing)) === undefined) return harmful
   let accepted = config
   for (const entry of missing) {
-    const tried = withSaved(accepted, [entry])
-    const fault = findNewFault(tried)
-    if (fault === undefined) accepted = tried
+    const withEntry = withSaved(accepted, [entry])
+    const fault = findNewFault(withEntry)
+    if (fault === undefined) accepted = withEntry
     else harmful.set(entry, fault.message)
   }
   return harmful
 }
 
+/** Returns a copy of the facts to which the `created` objects are added. */
 export function factsAfter(facts: ClusterFacts, created: readonly Saved[], now: number): ClusterFacts {
   const [claims, reservations, quotas] = [new Map(facts.claims), new Map(facts.reservations), new Map(facts.quotas)]
   for (const { kind, name, object, claim, reservation } of created) {
@@ -86,16 +90,16 @@ export function factsAfter(facts: ClusterFacts, created: readonly Saved[], now: 
 }
 
 export function indexFacts(facts: ClusterFacts, lbClass: string | undefined): AddressIndex {
-  const read = readConfig(facts.config, facts)
+  const result = readConfig(facts.config, facts)
   return rebuildAddressIndex({
     ...indexedFacts(facts),
-    config: 'config' in read ? read.config : undefined,
+    config: 'config' in result ? result.config : undefined,
     lbClass,
     assumesSync: true,
   })
 }
 
-/** A backup has no Services. The claims tell the families, the ports and the sharing key. */
+/** Makes up a Service for the simulation, because a backup has none. Its claims supply the IP families, ports and sharing key. */
 export function standInFor(key: ServiceKey, claims: readonly ClaimView[], lbClass: string | undefined): ServiceView {
   const [namespace = '', name = ''] = key.split('/')
   const families = [...new Set(claims.map(({ address }) => familyOf(address)))]
@@ -116,7 +120,7 @@ export function standInFor(key: ServiceKey, claims: readonly ClaimView[], lbClas
     ips: [],
     unreadableIps: [],
     allocatedFromPool: undefined,
-    // With this request, a stand-in that is refused does not take the address of another one.
+    // The stand-in requests its saved IPs. Otherwise, if they are refused, it could take the IP of another stand-in.
     request: { ips: claims.map(({ address }) => address), fault: undefined, pool: undefined, reservation: undefined },
     onlyLocalEndpoints: Boolean(sharing?.backend),
     ports: holders.find(({ service }) => service === key)?.ports ?? [],

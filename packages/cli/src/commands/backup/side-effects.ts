@@ -1,4 +1,7 @@
-/** What the moves of a restore do to Services besides giving them addresses: other sharers, and other pools. */
+/**
+ * Finds the side effects of a restore's moves: a Service shares its address with others than before, changes its pool, or gets a
+ * freed address.
+ */
 import type { AddressIndex, ServiceKey, ServiceView } from '@clarion/core'
 import { nameSome } from '@clarion/diagnosis'
 
@@ -17,13 +20,13 @@ export function findSideEffects(
   after: AddressIndex,
 ): readonly SideEffect[] {
   return [...services].sort().flatMap((service) => {
-    const [was, is] = [without.serviceOf(service), after.serviceOf(service)]
-    if (was === undefined || is === undefined) return []
-    const [former, later] = [listSharers(was, without), listSharers(is, after)]
-    const left = [...former].filter((other) => !later.has(other))
-    const joined = [...later].filter((other) => !former.has(other))
-    const [from, to] = [was.allocatedFromPool, is.allocatedFromPool]
-    const gained = moved.has(service) ? [] : is.ips.filter((ip) => !was.ips.includes(ip))
+    const [oldService, newService] = [without.serviceOf(service), after.serviceOf(service)]
+    if (oldService === undefined || newService === undefined) return []
+    const [oldSharers, newSharers] = [listSharers(oldService, without), listSharers(newService, after)]
+    const left = [...oldSharers].filter((other) => !newSharers.has(other))
+    const joined = [...newSharers].filter((other) => !oldSharers.has(other))
+    const [from, to] = [oldService.allocatedFromPool, newService.allocatedFromPool]
+    const gained = moved.has(service) ? [] : newService.ips.filter((ip) => !oldService.ips.includes(ip))
     const effects: SideEffect[] = []
     const add = (effect: SideEffect['effect'], message: string) => effects.push({ service, effect, message })
     if (left.length > 0) add('StopsSharing', `it stops sharing an address with ${nameSome(left)}`)

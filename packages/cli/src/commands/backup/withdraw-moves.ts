@@ -1,4 +1,7 @@
-/** Decides which moves an interrupted restore withdraws. A Service that has stepped aside needs the rest of its cycle to get its address. */
+/**
+ * Decides which moves an interrupted restore withdraws. Moves that have begun must finish, together with the moves that they
+ * depend on. For example, a Service that has taken a spare IP for a swap would otherwise be left on that IP.
+ */
 import type { ClusterFacts } from '@clarion/cluster'
 import { type ClaimView, isSameSet, type ServiceKey, withMove } from '@clarion/core'
 import type { Ip } from '@clarion/inet'
@@ -6,7 +9,7 @@ import type { Ip } from '@clarion/inet'
 export interface Interruption {
   /** These Services do not go back to their former addresses. */
   readonly withdrawn: readonly ServiceKey[]
-  /** The controller still moves these, because they or the Services that wait for them have begun. */
+  /** The controller still moves these Services, because their own move has begun, or that of a Service which waits for them. */
   readonly unfinished: readonly ServiceKey[]
 }
 
@@ -15,36 +18,42 @@ export interface Withdrawal extends Interruption {
   readonly orders: readonly ClaimView[]
 }
 
-/** `ordered` are the claims as the command has planned them, and `start` is the cluster before its first write. */
+/**
+ * Splits the moves into withdrawn and unfinished ones. `ordered` are the claims as the command has planned them, `start` is the
+ * cluster before its first write, and the last argument is the cluster now.
+ */
 export function planWithdrawal(
   ordered: readonly ClaimView[],
   start: ClusterFacts,
   { services, claims }: ClusterFacts,
 ): Withdrawal {
+  /** Lists the Services that are to move to the claim's address. */
   const listMovers = (claim: ClaimView | undefined): readonly ServiceKey[] => [...(claim?.move?.to.keys() ?? [])]
   const hasBegun = (key: ServiceKey): boolean => {
     const ips = services.get(key)?.ips ?? []
     return !isSameSet(start.services.get(key)?.ips ?? [], ips) || ips.some((ip) => isReleasedBy(key, claims.get(ip)))
   }
-  const isOnItsWay = (key: ServiceKey, { address, move }: ClaimView) =>
+  const isWaitingFor = (key: ServiceKey, { address, move }: ClaimView) =>
     services.has(key) && move?.to.get(key)?.some((ip) => ip === address && !services.get(key)?.ips.includes(ip)) === true
-  const open = ordered.flatMap(({ address }) => claims.get(address) ?? []).filter(({ move }) => move !== undefined)
+  const claimsWithMove = ordered.flatMap(({ address }) => claims.get(address) ?? []).filter(({ move }) => move !== undefined)
   const destinations = Map.groupBy(
-    open.flatMap((claim) => listMovers(claim).map((key) => ({ key, address: claim.address }))),
+    claimsWithMove.flatMap((claim) => listMovers(claim).map((key) => ({ key, address: claim.address }))),
     ({ key }) => key,
   )
-  const kept = new Set<Ip>(ordered.filter((claim) => listMovers(claim).some(hasBegun)).map(({ address }) => address))
-  for (const address of kept) {
+  const mustFinish = new Set<Ip>(ordered.filter((claim) => listMovers(claim).some(hasBegun)).map(({ address }) => address))
+  // A move to an address can finish only if its movers and its present holders reach all their destinations. The loop also visits
+  // the addresses that it adds.
+  for (const address of mustFinish) {
     const claim = claims.get(address)
     if (claim?.move === undefined) continue
-    const needed = [...listMovers(claim), ...claim.holders.map(({ service }) => service)]
-    for (const key of needed) for (const destination of destinations.get(key) ?? []) kept.add(destination.address)
+    const involved = [...listMovers(claim), ...claim.holders.map(({ service }) => service)]
+    for (const key of involved) for (const destination of destinations.get(key) ?? []) mustFinish.add(destination.address)
   }
-  const listWaiting = (some: readonly ClaimView[]) =>
-    [...new Set(some.flatMap((claim) => listMovers(claim).filter((key) => isOnItsWay(key, claim))))].sort()
-  const unfinished = listWaiting(open.filter(({ address }) => kept.has(address)))
+  const listWaiting = (ofClaims: readonly ClaimView[]) =>
+    [...new Set(ofClaims.flatMap((claim) => listMovers(claim).filter((key) => isWaitingFor(key, claim))))].sort()
+  const unfinished = listWaiting(claimsWithMove.filter(({ address }) => mustFinish.has(address)))
   return {
-    orders: open.filter(({ address }) => !kept.has(address)).map((claim) => withMove(claim, undefined)),
+    orders: claimsWithMove.filter(({ address }) => !mustFinish.has(address)).map((claim) => withMove(claim, undefined)),
     withdrawn: listWaiting(ordered).filter((key) => !unfinished.includes(key)),
     unfinished,
   }

@@ -1,3 +1,6 @@
+/**
+ * The types and helpers that the readers of `clarion convert` share. Each read-*.ts converts objects of another load balancer.
+ */
 import { RESTART_SECONDS } from '@clarion/core'
 import { cidrLast, ipFromInt, parseCidr } from '@clarion/inet'
 import { at, isPlainObject } from '@clarion/kinds'
@@ -8,7 +11,7 @@ export interface Conversion {
   /** Objects of metallb.io, ready to be applied. */
   readonly objects: readonly Converted[]
   readonly refusals: readonly ConversionRefusal[]
-  /** What is left for the operator to do. Notes do not change the exit code. */
+  /** Advice on what the operator still has to do. Notes do not change the exit code. */
   readonly notes: readonly string[]
 }
 
@@ -24,9 +27,12 @@ type Annotations = Readonly<Record<string, string>>
 /** Undefined fields are left out of the result. */
 export type Spec = Readonly<Record<string, unknown>>
 
-/** A part that is not converted. A pool with addresses is written all the same, because its Services would lose their IPs without it. */
+/**
+ * Names a part of the input that is not converted. A pool with a refused setting is still written, because its Services would
+ * lose their IPs without it.
+ */
 export interface ConversionRefusal {
-  /** `Eip/web`, or the place in the files. */
+  /** The source object, such as `Eip/web`, or its position in the files. */
   readonly object: string
   readonly why: WhyNot
   readonly message: string
@@ -54,17 +60,17 @@ export type WhyNot =
   | 'NothingToConvert'
   | 'ConfigurationFault' // the controller would refuse the result
 
-/** One pool, and its announcement. */
+/** Describes one pool and how it is announced. It becomes an IPAddressPool with its advertisements. */
 export interface Wish {
   readonly name: string
   readonly addresses: readonly string[]
   readonly autoAssign: boolean
   readonly avoidBuggyIPs?: boolean
-  /** None: all. */
+  /** The interfaces of the pool's L2Advertisement. An empty list means all. */
   readonly interfaces: readonly string[]
-  /** As in an IPAddressPool: the Services that may use it. */
+  /** Selects the Services that may use the pool, as in an IPAddressPool. */
   readonly serviceAllocation?: Spec | undefined
-  /** The specs of its BGPAdvertisements. Undefined: it gets an L2Advertisement. */
+  /** The specs of the pool's BGPAdvertisements. If undefined, it gets an L2Advertisement. If empty, it gets no advertisement. */
   readonly routes?: readonly Spec[] | undefined
 }
 
@@ -76,6 +82,7 @@ export interface Draft extends Pick<Converted, 'kind' | 'spec'> {
 
 export type Refused = Omit<ConversionRefusal, 'object'>
 export type PoolRead = Wish | Refused
+/** One item of a reader's result: a pool, another object, a refusal or a note. */
 export type Read = PoolRead | Draft | { readonly note: string }
 
 /** Returns all objects of a kind that are among the files. */
@@ -90,6 +97,7 @@ export const labelSelector = z.strictObject({
     .optional(),
 })
 
+/** Parses a number of seconds into a duration such as `90s`. */
 export const seconds = z.coerce
   .number()
   .transform((n) => `${n}s`)
@@ -102,19 +110,22 @@ export const LISTENS: Refused = {
   message: 'speakers listen on no port: the router must accept their connections',
 }
 
-/** Names inside of an object can have characters that the name of an object cannot. */
+/** Turns a free-form name, such as that of a peer in a list, into the characters that `metadata.name` allows. */
 export const toObjectName = (name: string): string => name.toLowerCase().replace(/[^a-z0-9.-]+/g, '-')
 
-/** The CRDs of other load balancers default to it too, so each export has it. */
+/** The default time of a graceful restart. Other load balancers' CRDs fill it into every export, so it gets no annotation. */
 const USUAL_RESTART_SECONDS = 120
 
-/** Names the fields that have a value, but neither an equivalent nor an effect on who gets which IP. */
+/**
+ * Returns a note that lists those of the `fields` that are set. Use it for settings that have no equivalent, and do not affect
+ * which Service gets which IP.
+ */
 export function noteLeftOut(object: string, fields: Spec): readonly Read[] {
   const names = Object.keys(fields).filter((name) => [fields[name]].flat().some(Boolean))
   return names.length === 0 ? [] : [{ note: `${object}: these settings are left out: ${names.join(', ')}` }]
 }
 
-/** A password is never printed: the peer names a Secret, which the operator creates. */
+/** Drafts a BGPPeer. Its password is never printed: the peer names a Secret, and a note asks the operator to create that. */
 export function draftPeer(name: string, spec: Spec, secret: string | undefined, restartSeconds?: number): readonly Read[] {
   const hasOwnTime = Boolean(spec.enableGracefulRestart && restartSeconds) && restartSeconds !== USUAL_RESTART_SECONDS
   const peer: Draft = {
@@ -128,7 +139,7 @@ export function draftPeer(name: string, spec: Spec, secret: string | undefined, 
   return [{ ...peer, spec: { ...spec, passwordSecret: { name: secret } } }, { note }]
 }
 
-/** Why an object has an unknown form: the field, never its value. */
+/** Turns a schema error into a refusal that names the field, but not its value. */
 export function unreadable({ issues: [issue] }: z.ZodError): Refused {
   const path = issue?.path.join('.') || 'the object'
   if (issue?.code !== 'unrecognized_keys') return { why: 'Unreadable', message: `${path}: ${issue?.message ?? 'cannot be read'}` }
@@ -138,37 +149,40 @@ export function unreadable({ issues: [issue] }: z.ZodError): Refused {
 export const refuseIf = (applies: boolean | undefined, why: WhyNot, message: string): readonly Refused[] =>
   applies ? [{ why, message }] : []
 
-/** Reads pools without their unknown fields. Such a field may be a restriction, so the pools then assign IPs only on request. */
-export function readPools<T>(schema: z.ZodType<T>, object: unknown, read: (data: T) => readonly Read[]): readonly Read[] {
-  const whole = schema.safeParse(object)
-  if (whole.success) return read(whole.data)
-  const known = structuredClone(object)
-  const names: string[] = []
-  for (const issue of whole.error.issues) {
+/**
+ * Parses an object that defines pools, and converts it with `convert`. Unknown fields are dropped and reported. Such a field may
+ * be a restriction, so the pools then assign IPs only on request.
+ */
+export function readPools<T>(schema: z.ZodType<T>, object: unknown, convert: (data: T) => readonly Read[]): readonly Read[] {
+  const firstTry = schema.safeParse(object)
+  if (firstTry.success) return convert(firstTry.data)
+  const stripped = structuredClone(object)
+  const unknownFields: string[] = []
+  for (const issue of firstTry.error.issues) {
     const path = issue.path.map(String)
-    const parent = path.reduce((value, key) => (Array.isArray(value) ? value[Number(key)] : at(value, key)), known)
+    const parent = path.reduce((value, key) => (Array.isArray(value) ? value[Number(key)] : at(value, key)), stripped)
     // A selector would select more Services without one of its fields.
     if (issue.code !== 'unrecognized_keys' || !isPlainObject(parent) || path.includes('serviceSelector')) continue
     for (const key of issue.keys) Reflect.deleteProperty(parent, key)
-    names.push(...issue.keys.map((key) => [...path, key].join('.')))
+    unknownFields.push(...issue.keys.map((key) => [...path, key].join('.')))
   }
-  const rest = schema.safeParse(known)
-  if (!rest.success) return [unreadable(rest.error)]
+  const secondTry = schema.safeParse(stripped)
+  if (!secondTry.success) return [unreadable(secondTry.error)]
   return [
     {
       why: 'FieldUnknown',
-      message: `unknown fields are left out, so autoAssign is false until you change it: ${names.join(', ')}. If they restrict the pool, add a serviceAllocation, because Services can still request it`,
+      message: `unknown fields are left out, so autoAssign is false until you change it: ${unknownFields.join(', ')}. If they restrict the pool, add a serviceAllocation, because Services can still request it`,
     },
-    ...read(rest.data).map((item) => ('addresses' in item ? { ...item, autoAssign: false } : item)),
+    ...convert(secondTry.data).map((item) => ('addresses' in item ? { ...item, autoAssign: false } : item)),
   ]
 }
 
-/** OpenELB and PureLB let other namespaces request a pool that they bind to some. */
+/** Warns that the converted pool is stricter. OpenELB and PureLB let any namespace request a pool that is bound to others. */
 export const noteRestriction = (pool: string): Read => ({
   note: `pool ${pool} now refuses the Services of other namespaces, even if they request it: check them with clarion plan -f`,
 })
 
-/** A CIDR without its first and last address. One of one or two addresses has no others, and a range stays as it is. */
+/** Returns a CIDR as a range without its first and last address. Ranges, and CIDRs of one or two addresses, stay as they are. */
 export function withoutEnds(entry: string): string {
   const range = parseCidr(entry)
   if (range === undefined) return entry

@@ -12,12 +12,13 @@ import { readBgpConf, readBgpPeer, readEip } from './read-openelb.ts'
 import { readServiceGroup } from './read-purelb.ts'
 
 /** A reader returns undefined for an unrelated object. */
-type Reader = (object: unknown, others: ObjectsOfKind) => Read | readonly Read[] | undefined
+type Reader = (object: unknown, objectsOfKind: ObjectsOfKind) => Read | readonly Read[] | undefined
 
 const CILIUM = ['cilium.io/v2', 'cilium.io/v2alpha1']
 const OPENELB = ['network.kubesphere.io/v1alpha2']
 const READERS: readonly (readonly [kind: string, apiVersions: readonly string[], Reader])[] = [
   ['ConfigMap', ['v1'], (object) => readConfigMap(object) ?? readKubeVip(object)],
+  // A file of Helm values has neither kind nor apiVersion.
   ['', [''], readInlineConfig],
   ['Service', ['v1'], readService],
   ['Pod', ['v1'], readKubeVipPod],
@@ -33,8 +34,9 @@ const READERS: readonly (readonly [kind: string, apiVersions: readonly string[],
   ['BgpPeer', OPENELB, readBgpPeer],
   ['ServiceGroup', ['purelb.io/v1', 'purelb.io/v2'], readServiceGroup],
 ]
-/** Other objects of these programs get an answer too. */
-const THEIRS = /^(network\.kubesphere\.io|(\w+\.)?purelb\.io)\/|^cilium\.io\/.* Cilium(LoadBalancer|L2Announcement|BGP)/
+/** Matches "apiVersion kind" of the other load balancers. If such an object has no reader, it is reported instead of ignored. */
+const LOAD_BALANCER_TYPES =
+  /^(network\.kubesphere\.io|(\w+\.)?purelb\.io)\/|^cilium\.io\/.* Cilium(LoadBalancer|L2Announcement|BGP)/
 
 export function convert({ objects, unread }: Pick<FoundObjects, 'objects' | 'unread'>, namespace: string): Conversion {
   const byKind = Map.groupBy(objects, (value) => textAt(value, 'kind'))
@@ -43,18 +45,18 @@ export function convert({ objects, unread }: Pick<FoundObjects, 'objects' | 'unr
   const drafts = new Map<string, Draft>()
   for (const value of objects) {
     const object = [textAt(value, 'kind') ?? 'values', textAt(value, 'metadata', 'name') ?? []].flat().join('/')
-    for (const read of readObject(value, (kind) => byKind.get(kind) ?? [])) {
-      if ('why' in read) refusals.push({ object, ...read })
-      else if ('note' in read) notes.push(read.note)
+    for (const item of readObject(value, (kind) => byKind.get(kind) ?? [])) {
+      if ('why' in item) refusals.push({ object, ...item })
+      else if ('note' in item) notes.push(item.note)
       else {
-        const made = 'kind' in read ? [read] : draftPool(read)
-        const taken = made.map(idOf).find((id) => drafts.has(id))
-        if (taken === undefined) for (const draft of made) drafts.set(idOf(draft), draft)
-        else refusals.push({ object, why: 'NameTwice', message: `another object has become ${taken} before` })
+        const newDrafts = 'kind' in item ? [item] : draftPool(item)
+        const duplicateId = newDrafts.map(idOf).find((id) => drafts.has(id))
+        if (duplicateId === undefined) for (const draft of newDrafts) drafts.set(idOf(draft), draft)
+        else refusals.push({ object, why: 'NameTwice', message: `another object has become ${duplicateId} before` })
       }
     }
   }
-  if (drafts.size + refusals.length === 0) refusals.push(byKind.has('IPAddressPool') ? NOTHING_TO_DO : NOTHING)
+  if (drafts.size + refusals.length === 0) refusals.push(byKind.has('IPAddressPool') ? ALREADY_CONVERTED : NO_POOLS_FOUND)
   const converted = [...drafts.values()].map((draft) => completeDraft(draft, namespace))
   const kinds = new Set(converted.map(({ kind }) => kind))
   if (kinds.has('BGPAdvertisement') && !kinds.has('BGPPeer')) notes.push('routes need a BGPPeer for each router')
@@ -63,15 +65,18 @@ export function convert({ objects, unread }: Pick<FoundObjects, 'objects' | 'unr
 
 const idOf = ({ kind, name }: Draft): string => `${kind}/${name}`
 
-function readObject(value: unknown, others: ObjectsOfKind): readonly Read[] {
+function readObject(value: unknown, objectsOfKind: ObjectsOfKind): readonly Read[] {
   const [apiVersion = '', kind = ''] = [textAt(value, 'apiVersion'), textAt(value, 'kind')]
-  const read = READERS.find(([readerKind, versions]) => readerKind === kind && versions.includes(apiVersion))?.[2](value, others)
+  const read = READERS.find(([readerKind, versions]) => readerKind === kind && versions.includes(apiVersion))?.[2](
+    value,
+    objectsOfKind,
+  )
   if (read !== undefined) return [read].flat()
   const type = `${apiVersion} ${kind}`
-  return THEIRS.test(type) ? [{ why: 'KindWithoutEquivalent', message: `${type} is not converted` }] : []
+  return LOAD_BALANCER_TYPES.test(type) ? [{ why: 'KindWithoutEquivalent', message: `${type} is not converted` }] : []
 }
 
-/** Services stay as they are, so their requests to the former load balancer are named. */
+/** Services are not converted. This only reports their settings for the former load balancer that Clarion does not follow. */
 function readService(service: unknown): readonly Read[] {
   const notes = isPlainObject(service) ? unknownIn(service).map((note) => ({ note })) : []
   if (textAt(service, 'spec', 'loadBalancerIP') !== '0.0.0.0') return notes
@@ -79,13 +84,13 @@ function readService(service: unknown): readonly Read[] {
   return [...notes, { why: 'ExternalIpam', message }]
 }
 
-const NOTHING: ConversionRefusal = {
+const NO_POOLS_FOUND: ConversionRefusal = {
   object: 'all files',
   why: 'NothingToConvert',
   message: 'there is no pool of MetalLB before 0.15 (AddressPool, ConfigMap), Cilium, kube-vip, OpenELB or PureLB in them',
 }
 
-const NOTHING_TO_DO: ConversionRefusal = { ...NOTHING, message: 'Clarion reads IPAddressPools as they are' }
+const ALREADY_CONVERTED: ConversionRefusal = { ...NO_POOLS_FOUND, message: 'Clarion reads IPAddressPools as they are' }
 
 function draftPool({
   name,
@@ -103,15 +108,19 @@ function draftPool({
     serviceAllocation,
   }
   const ipAddressPools = [name]
-  const byBgp = routes?.map(
+  const bgpAdvertisements = routes?.map(
     (route, i): Draft => ({
       kind: 'BGPAdvertisement',
       name: i === 0 ? name : `${name}-${i + 1}`,
       spec: { ipAddressPools, ...route },
     }),
   )
-  const onLan: Draft = { kind: 'L2Advertisement', name, spec: { ipAddressPools, ...(interfaces.length > 0 && { interfaces }) } }
-  return [{ kind: 'IPAddressPool', name, spec }, ...(byBgp ?? [onLan])]
+  const l2Advertisement: Draft = {
+    kind: 'L2Advertisement',
+    name,
+    spec: { ipAddressPools, ...(interfaces.length > 0 && { interfaces }) },
+  }
+  return [{ kind: 'IPAddressPool', name, spec }, ...(bgpAdvertisements ?? [l2Advertisement])]
 }
 
 function completeDraft({ kind, name, annotations, spec }: Draft, namespace: string): Converted {
@@ -138,7 +147,7 @@ export const listRemarks = ({ refusals, notes }: Conversion): readonly string[] 
     (line) => `${line.replaceAll(/[\s\p{Cc}]+/gu, ' ')}\n`,
   )
 
-/** YAML that can be applied; refusals and notes stand before it, as comments. */
+/** Renders YAML that kubectl can apply, with the refusals and notes as comments at its top. */
 export function renderConversion(conversion: Conversion): string {
   const comments = listRemarks(conversion).map((line) => `# ${line}`)
   return [...comments, ...conversion.objects.map((object) => `---\n${stringify(object, FOR_KUBECTL)}`)].join('')

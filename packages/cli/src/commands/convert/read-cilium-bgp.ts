@@ -51,7 +51,7 @@ const peerSettings = z.strictObject({
 })
 const peerConfig = z.object({ metadata: named, spec: peerSettings })
 
-const entry = z.object({
+const advertisementEntry = z.object({
   advertisementType: z.string(),
   service: z.strictObject({ addresses: texts, aggregationLengthIPv4: number, aggregationLengthIPv6: number }).optional(),
   selector: labelSelector.optional(),
@@ -62,9 +62,10 @@ const entry = z.object({
     })
     .optional(),
 })
-type Entry = z.output<typeof entry>
-const advertisement = z.object({ metadata: named, spec: z.strictObject({ advertisements: z.array(entry) }) })
+type AdvertisementEntry = z.output<typeof advertisementEntry>
+const advertisement = z.object({ metadata: named, spec: z.strictObject({ advertisements: z.array(advertisementEntry) }) })
 
+/** One peer of a CiliumBGPClusterConfig, joined with its CiliumBGPPeerConfig. It becomes a BGPPeer. */
 interface Session {
   readonly name: string
   readonly myASN: number
@@ -73,8 +74,11 @@ interface Session {
   readonly settings: z.output<typeof peerSettings>
 }
 
-function sessionsOf({ metadata, spec }: z.output<typeof clusterConfig>, others: ObjectsOfKind): readonly (Session | Refused)[] {
-  const configs = others('CiliumBGPPeerConfig').flatMap((object) => peerConfig.safeParse(object).data ?? [])
+function sessionsOf(
+  { metadata, spec }: z.output<typeof clusterConfig>,
+  objectsOfKind: ObjectsOfKind,
+): readonly (Session | Refused)[] {
+  const configs = objectsOfKind('CiliumBGPPeerConfig').flatMap((object) => peerConfig.safeParse(object).data ?? [])
   return spec.bgpInstances.flatMap(({ name: instance, localASN: myASN, peers }) =>
     peers.map(({ name, peerAddress, peerASN, peerConfigRef: ref }): Session | Refused => {
       if (!peerAddress || !peerASN)
@@ -88,25 +92,27 @@ function sessionsOf({ metadata, spec }: z.output<typeof clusterConfig>, others: 
   )
 }
 
-export function readCiliumPeers(object: unknown, others: ObjectsOfKind): readonly Read[] {
+export function readCiliumPeers(object: unknown, objectsOfKind: ObjectsOfKind): readonly Read[] {
   const { data, error } = clusterConfig.safeParse(object)
   if (error) return [unreadable(error)]
   const { nodeSelector, bgpInstances } = data.spec
-  const peers = sessionsOf(data, others).flatMap((session) => ('why' in session ? session : draftSession(session, nodeSelector)))
+  const peers = sessionsOf(data, objectsOfKind).flatMap((session) =>
+    'why' in session ? session : draftSession(session, nodeSelector),
+  )
   return [...peers, ...(bgpInstances.some(({ localPort }) => localPort) ? [LISTENS] : [])]
 }
 
-function draftSession({ name, settings, ...ends }: Session, nodeSelector: object | undefined): readonly Read[] {
+function draftSession({ name, settings, ...endpoints }: Session, nodeSelector: object | undefined): readonly Read[] {
   const { transport, timers, gracefulRestart, ebgpMultihop, families, authSecretRef } = settings
-  const otherFamily = ends.peerAddress.includes(':') ? 'ipv4' : 'ipv6'
+  const otherFamily = endpoints.peerAddress.includes(':') ? 'ipv4' : 'ipv6'
   const spec = {
-    ...ends,
+    ...endpoints,
     peerPort: transport?.peerPort,
     holdTime: timers?.holdTimeSeconds,
     keepaliveTime: timers?.keepAliveTimeSeconds,
     connectTime: timers?.connectRetryTimeSeconds,
     enableGracefulRestart: gracefulRestart?.enabled,
-    ebgpMultiHop: (ebgpMultihop > 1 && ends.myASN !== ends.peerASN) || undefined,
+    ebgpMultiHop: (ebgpMultihop > 1 && endpoints.myASN !== endpoints.peerASN) || undefined,
     dualStackAddressFamily: families.some(({ afi, advertisements }) => afi === otherFamily && advertisements) || undefined,
     nodeSelectors: nodeSelector && [nodeSelector],
   }
@@ -120,7 +126,7 @@ function draftSession({ name, settings, ...ends }: Session, nodeSelector: object
   ]
 }
 
-/** The peers take its fields. */
+/** Only validates a CiliumBGPPeerConfig. Its settings are converted with each peer that names it. */
 export function readCiliumPeerConfig(object: unknown): readonly Refused[] {
   const { data, error } = peerConfig.safeParse(object)
   if (error) return [unreadable(error)]
@@ -131,14 +137,14 @@ export function readCiliumPeerConfig(object: unknown): readonly Refused[] {
   return selectors.size > 1 ? [{ why: 'FieldWithoutEquivalent', message }] : []
 }
 
-export function readCiliumAdvertisement(object: unknown, others: ObjectsOfKind): readonly Read[] {
+export function readCiliumAdvertisement(object: unknown, objectsOfKind: ObjectsOfKind): readonly Read[] {
   const { data, error } = advertisement.safeParse(object)
   if (error) return [unreadable(error)]
   const { name, labels } = data.metadata
-  const peers = others('CiliumBGPClusterConfig')
+  const peers = objectsOfKind('CiliumBGPClusterConfig')
     .flatMap((object) => clusterConfig.safeParse(object).data ?? [])
-    .flatMap((config) => sessionsOf(config, others))
-    .flatMap((session) => ('why' in session || !selects(session, labels) ? [] : session.name))
+    .flatMap((config) => sessionsOf(config, objectsOfKind))
+    .flatMap((session) => ('why' in session || !selectsAdvertisement(session, labels) ? [] : session.name))
   // A BGPAdvertisement that names no peer would be for all of them.
   if (peers.length === 0) return [{ why: 'ReferenceMissing', message: 'no converted peer selects it' }]
   return data.spec.advertisements.flatMap((advertisement, i) =>
@@ -149,14 +155,14 @@ export function readCiliumAdvertisement(object: unknown, others: ObjectsOfKind):
   )
 }
 
-function selects({ settings }: Session, labels: Readonly<Record<string, string>>): boolean {
+function selectsAdvertisement({ settings }: Session, labels: Readonly<Record<string, string>>): boolean {
   return settings.families.some(({ advertisements }) => {
     const selector = advertisements && parseSelector(advertisements)
     return selector !== undefined && !('fault' in selector) && matches(selector, new Map(Object.entries(labels)))
   })
 }
 
-function draftAdvertisement({ service, selector, attributes }: Entry, name: string, peers: readonly string[]): Read {
+function draftAdvertisement({ service, selector, attributes }: AdvertisementEntry, name: string, peers: readonly string[]): Read {
   if (selector === undefined) return { why: 'NoAddresses', message: 'without a selector it selects no Service' }
   const keys = [...Object.keys(selector.matchLabels ?? {}), ...(selector.matchExpressions ?? []).map(({ key }) => key)]
   if (keys.some((key) => key.startsWith(MADE_UP)))
@@ -172,15 +178,15 @@ function draftAdvertisement({ service, selector, attributes }: Entry, name: stri
       ...communities.standard.map((community) =>
         /^\d+$/.test(community) ? `${Number(community) >>> 16}:${Number(community) & 0xffff}` : community,
       ),
-      ...communities.wellKnown.map((community) => WELL_KNOWN.get(community) ?? community),
+      ...communities.wellKnown.map((community) => WELL_KNOWN_COMMUNITIES.get(community) ?? community),
       ...communities.large.map((community) => `large:${community}`),
     ],
   }
   return { kind: 'BGPAdvertisement', name, spec }
 }
 
-/** The values are IANA's. The check of the result reports any other name as an unknown community. */
-const WELL_KNOWN: ReadonlyMap<string, string> = new Map([
+/** IANA's values for the names of communities. Any other name is passed on, and the validation of the result reports it. */
+const WELL_KNOWN_COMMUNITIES: ReadonlyMap<string, string> = new Map([
   ['planned-shut', '65535:0'],
   ['no-llgr', '65535:7'],
   ['blackhole', '65535:666'],

@@ -25,67 +25,71 @@ const pool = z.object({
   }),
 })
 
-/** Labels that Cilium adds for its selectors. */
-const NAMESPACE = 'io.kubernetes.service.namespace'
+/** Cilium's selectors can match a Service's namespace by this virtual label, which is not stored on the Service. */
+const NAMESPACE_LABEL = 'io.kubernetes.service.namespace'
+/** The prefix of all labels that exist only for Cilium's selectors. */
 export const MADE_UP = 'io.kubernetes.service.'
 
-export const readCiliumPool = (object: unknown, others: ObjectsOfKind): readonly Read[] =>
-  readPools(pool, object, (data) => convertPool(data, others))
+export const readCiliumPool = (object: unknown, objectsOfKind: ObjectsOfKind): readonly Read[] =>
+  readPools(pool, object, (data) => convertPool(data, objectsOfKind))
 
-function convertPool({ metadata, spec }: z.output<typeof pool>, others: ObjectsOfKind): readonly Read[] {
+function convertPool({ metadata, spec }: z.output<typeof pool>, objectsOfKind: ObjectsOfKind): readonly Read[] {
   const addresses = [...spec.blocks, ...spec.cidrs].map((block) => rangeOf(block, spec.allowFirstLastIPs === 'Yes'))
   if (addresses.length === 0) return [{ why: 'NoAddresses', message: 'it has no blocks' }]
   const selector = spec.serviceSelector
-  const missing = listMadeUpKeys(selector ?? {}).filter((key) => key !== NAMESPACE)
-  // Cilium's advertisements and policies are for all pools.
-  const isAdvertised = others('CiliumBGPAdvertisement').length + others('CiliumL2AnnouncementPolicy').length > 0
+  const virtualLabels = listVirtualLabels(selector ?? {}).filter((key) => key !== NAMESPACE_LABEL)
+  // Cilium's advertisements and policies cover all pools. If the files have any, the pool needs no advertisement of its own.
+  const isAdvertised = objectsOfKind('CiliumBGPAdvertisement').length + objectsOfKind('CiliumL2AnnouncementPolicy').length > 0
   return [
     {
       name: metadata.name,
       addresses,
       autoAssign: !spec.disabled,
       interfaces: [],
-      serviceAllocation: selector && allocationOf(selector, missing),
+      serviceAllocation: selector && allocationOf(selector, virtualLabels),
       ...(isAdvertised && { routes: [] }),
     },
     ...refuseIf(spec.disabled, 'PoolDisabled', DISABLED),
     ...refuseIf(
-      missing.length > 0,
+      virtualLabels.length > 0,
       'PinnedOtherwise',
-      `only Cilium adds the label ${missing.join(', ')}, so the pool refuses its Services until you set that label on them`,
+      `only Cilium adds the label ${virtualLabels.join(', ')}, so the pool refuses its Services until you set that label on them`,
     ),
   ]
 }
 
 type Selector = z.output<typeof labelSelector>
 
-const listMadeUpKeys = ({ matchLabels = {}, matchExpressions = [] }: Selector): readonly string[] =>
+const listVirtualLabels = ({ matchLabels = {}, matchExpressions = [] }: Selector): readonly string[] =>
   [...Object.keys(matchLabels), ...matchExpressions.map(({ key }) => key)].filter((key) => key.startsWith(MADE_UP))
 
-function rangeOf({ cidr, start = '', stop = start }: z.output<typeof block>, isWhole: boolean): string {
+function rangeOf({ cidr, start = '', stop = start }: z.output<typeof block>, includesEnds: boolean): string {
   if (cidr === undefined) return `${start}-${stop}`
-  return isWhole ? cidr : withoutEnds(cidr)
+  return includesEnds ? cidr : withoutEnds(cidr)
 }
 
-/** A Service must have the `missing` labels, or else `NotIn` would admit the Services that it names. */
+/**
+ * Splits Cilium's selector into one for namespaces and one for Services. A Service must really have the `virtualLabels`, because
+ * `NotIn` matches an absent label, and would admit the very Services that it should exclude.
+ */
 function allocationOf(
   { matchLabels = {}, matchExpressions = [] }: Selector,
-  missing: readonly string[],
+  virtualLabels: readonly string[],
 ): Wish['serviceAllocation'] {
-  const { [NAMESPACE]: namespace, ...labels } = matchLabels
+  const { [NAMESPACE_LABEL]: namespace, ...labels } = matchLabels
   const expressions = [
-    ...matchExpressions.filter(({ key }) => key !== NAMESPACE),
-    ...missing.map((key) => ({ key, operator: 'Exists' })),
+    ...matchExpressions.filter(({ key }) => key !== NAMESPACE_LABEL),
+    ...virtualLabels.map((key) => ({ key, operator: 'Exists' })),
   ]
   const keys = [...Object.keys(labels), ...expressions.map(({ key }) => key)]
-  const ofNamespace = [
+  const namespaceExpressions = [
     ...(namespace === undefined ? [] : [{ operator: 'In', values: [namespace] }]),
-    ...matchExpressions.filter(({ key }) => key === NAMESPACE),
+    ...matchExpressions.filter(({ key }) => key === NAMESPACE_LABEL),
   ].map((expression) => ({ ...expression, key: 'kubernetes.io/metadata.name' }))
-  const [first, ...more] = ofNamespace
+  const [first, ...more] = namespaceExpressions
   const isList = first?.operator === 'In' && more.length === 0
   return {
-    ...(first && (isList ? { namespaces: first.values } : { namespaceSelectors: [{ matchExpressions: ofNamespace }] })),
+    ...(first && (isList ? { namespaces: first.values } : { namespaceSelectors: [{ matchExpressions: namespaceExpressions }] })),
     ...(keys.length > 0 && {
       serviceSelectors: [{ matchLabels: labels, ...(expressions.length > 0 && { matchExpressions: expressions }) }],
     }),
@@ -106,30 +110,33 @@ const policy = z.object({
 })
 
 export function readCiliumPolicy(object: unknown): Read | readonly Read[] {
-  const read = policy.safeParse(object)
-  if (!read.success) return unreadable(read.error)
-  const { name } = read.data.metadata
-  const { serviceSelector, nodeSelector, interfaces: patterns, loadBalancerIPs, externalIPs } = read.data.spec
+  const result = policy.safeParse(object)
+  if (!result.success) return unreadable(result.error)
+  const { name } = result.data.metadata
+  const { serviceSelector, nodeSelector, interfaces: patterns, loadBalancerIPs, externalIPs } = result.data.spec
   const refuse = (message: string): Read => ({ why: 'FieldWithoutEquivalent', message })
-  const ofExternalIps = 'Clarion announces no spec.externalIPs: request these addresses with metallb.io/loadBalancerIPs'
-  if (!loadBalancerIPs) return refuse(`spec.loadBalancerIPs is not true, and ${ofExternalIps}`)
-  const unclear = patterns.find((pattern) => namesIn(pattern) === undefined)
-  if (unclear !== undefined)
+  const externalIpsAdvice = 'Clarion announces no spec.externalIPs: request these addresses with metallb.io/loadBalancerIPs'
+  if (!loadBalancerIPs) return refuse(`spec.loadBalancerIPs is not true, and ${externalIpsAdvice}`)
+  const wildcardPattern = patterns.find((pattern) => namesIn(pattern) === undefined)
+  if (wildcardPattern !== undefined)
     return refuse(
-      `spec.interfaces: an L2Advertisement lists names, so replace the pattern ${unclear} with the names that it matches`,
+      `spec.interfaces: an L2Advertisement lists names, so replace the pattern ${wildcardPattern} with the names that it matches`,
     )
-  if (listMadeUpKeys(serviceSelector ?? {}).length > 0)
+  if (listVirtualLabels(serviceSelector ?? {}).length > 0)
     return refuse(`spec.serviceSelector: an L2Advertisement selects Services by their labels, not by ${MADE_UP}*`)
   const spec = {
     interfaces: patterns.length === 0 ? undefined : patterns.flatMap((pattern) => namesIn(pattern) ?? []),
     nodeSelectors: nodeSelector ? [nodeSelector] : undefined,
     serviceSelectors: serviceSelector ? [serviceSelector] : undefined,
   }
-  const notes = [...patterns.filter(isOpenEnded).map(describeOpenEnd), ...(externalIPs ? [ofExternalIps] : [])]
+  const notes = [...patterns.filter(isOpenEnded).map(describeOpenEnd), ...(externalIPs ? [externalIpsAdvice] : [])]
   return [{ kind: 'L2Advertisement', name, spec }, ...notes.map((note) => ({ note: `${name}: ${note}` }))]
 }
 
-/** Cilium reads each entry as a regular expression. `eth0`, `^bond0\.10$` and `^(eth0|eth1)$` are meant as names. */
+/**
+ * Extracts the interface names from one of Cilium's regular expressions, such as `eth0`, `^bond0\.10$` or `^(eth0|eth1)$`.
+ * Returns undefined if the pattern is more than a list of names.
+ */
 function namesIn(pattern: string): readonly string[] | undefined {
   const alternatives = pattern.replace(/^\^?\((.*)\)\$?$/, '$1').split('|')
   const names = alternatives.map((alternative) => alternative.replace(/^\^|\$$/g, '').replaceAll('\\.', '.'))

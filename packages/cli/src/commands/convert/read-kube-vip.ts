@@ -1,4 +1,7 @@
-/** The ConfigMap of kube-vip's cloud provider: `cidr-NAMESPACE` or `range-NAMESPACE`, and `global` for all other namespaces. */
+/**
+ * Converts the ConfigMap of kube-vip's cloud provider. Each key `cidr-NAMESPACE` or `range-NAMESPACE` defines the pool of a
+ * namespace. The pool `global` serves all other namespaces.
+ */
 import * as z from 'zod'
 import { noteLeftOut, type PoolRead, type Read, type Refused, refuseIf, withoutEnds } from './conversion.ts'
 
@@ -13,29 +16,29 @@ const configMap = z.object({
     .default({}),
 })
 
-const POOL = /^(cidr|range)-(.+)$/
+const POOL_KEY = /^(cidr|range)-(.+)$/
 const KNOWN_KEY = /^(cidr|range|interface|allow-share)-|^(search-order|skip-end-ips-in-cidr)$/
-const BY_DHCP = ['0.0.0.0/32', '::/128']
+const DHCP_PLACEHOLDERS = ['0.0.0.0/32', '::/128']
 
-/** Undefined for another ConfigMap; its name can be chosen. */
+/** Returns undefined if the ConfigMap is not kube-vip's. Its name is configurable, so a global pool identifies it too. */
 export function readKubeVip(object: unknown): readonly Read[] | undefined {
-  const { data: read } = configMap.safeParse(object)
-  if (read === undefined) return undefined
-  const { metadata, data } = read
+  const { data: parsed } = configMap.safeParse(object)
+  if (parsed === undefined) return undefined
+  const { metadata, data } = parsed
   if (metadata.name !== 'kubevip' && data['cidr-global'] === undefined && data['range-global'] === undefined) return undefined
-  const shares = Object.keys(data).filter((key) => key.startsWith('allow-share-') && data[key] === 'true')
-  // An advertisement names the interfaces of a pool, and not those of a namespace.
-  const lacksPool = (key: string) =>
+  const sharingKeys = Object.keys(data).filter((key) => key.startsWith('allow-share-') && data[key] === 'true')
+  // An L2Advertisement sets interfaces per pool, so `interface-NAMESPACE` is lost if that namespace has no pool of its own.
+  const isInterfaceWithoutPool = (key: string) =>
     /^interface-(?!global$)/.test(key) && !['cidr', 'range'].some((type) => data[key.replace('interface', type)])
-  const leftOut = Object.entries(data).filter(([key]) => !KNOWN_KEY.test(key) || lacksPool(key))
+  const leftOut = Object.entries(data).filter(([key]) => !KNOWN_KEY.test(key) || isInterfaceWithoutPool(key))
   return [
     ...noteLeftOut(`ConfigMap/${metadata.name}`, Object.fromEntries(leftOut)),
     ...Object.keys(data).flatMap((key) => {
-      const [, type, namespace] = POOL.exec(key) ?? []
+      const [, type, namespace] = POOL_KEY.exec(key) ?? []
       return type === undefined || namespace === undefined ? [] : poolOf(key, type, namespace, data)
     }),
     ...(data['search-order'] === 'desc' ? [{ note: 'search-order: Clarion assigns the lowest free address first' }] : []),
-    ...shares.map((key): PoolRead => {
+    ...sharingKeys.map((key): PoolRead => {
       return {
         why: 'SharingByKey',
         message: `${key}: Services share an address if they have the same metallb.io/allow-shared-ip`,
@@ -51,31 +54,34 @@ function poolOf(
   data: Readonly<Record<string, string>>,
 ): PoolRead | readonly PoolRead[] {
   const text = data[key] ?? ''
-  const before =
+  const overridingKey =
     type === 'range' ? [`cidr-${namespace}`, 'cidr-global'].find((cidrKey) => data[cidrKey] !== undefined) : undefined
-  if (before !== undefined) return { why: 'NoAddresses', message: `${key}: kube-vip reads ${before} in its place` }
-  const all = text.split(/\s*[,\n]\s*/).filter((part) => part !== '')
-  if (all.length === 0) return { why: 'NoAddresses', message: `${key}: it is empty` }
-  const fixed = all.filter((part) => !BY_DHCP.includes(part))
-  const ofDhcp = refuseIf(fixed.length < all.length, 'ExternalIpam', `${key}: DHCP gives its addresses`)
-  if (fixed.length === 0) return ofDhcp
-  const link = data[`interface-${namespace}`] ?? data['interface-global']
-  const wish = {
+  if (overridingKey !== undefined) return { why: 'NoAddresses', message: `${key}: kube-vip reads ${overridingKey} in its place` }
+  const entries = text.split(/\s*[,\n]\s*/).filter((part) => part !== '')
+  if (entries.length === 0) return { why: 'NoAddresses', message: `${key}: it is empty` }
+  const staticEntries = entries.filter((part) => !DHCP_PLACEHOLDERS.includes(part))
+  const dhcpRefusals = refuseIf(staticEntries.length < entries.length, 'ExternalIpam', `${key}: DHCP gives its addresses`)
+  if (staticEntries.length === 0) return dhcpRefusals
+  const interfaceName = data[`interface-${namespace}`] ?? data['interface-global']
+  const pool = {
     name: namespace,
-    addresses: data['skip-end-ips-in-cidr'] === 'true' ? fixed.map(withoutEnds) : fixed,
+    addresses: data['skip-end-ips-in-cidr'] === 'true' ? staticEntries.map(withoutEnds) : staticEntries,
     autoAssign: true,
     avoidBuggyIPs: true, // kube-vip assigns no IP that ends in .0 or .255.
-    interfaces: link ? [link] : [],
+    interfaces: interfaceName ? [interfaceName] : [],
     serviceAllocation: namespace === 'global' ? undefined : { namespaces: [namespace] },
   }
-  return [wish, ...ofDhcp]
+  return [pool, ...dhcpRefusals]
 }
 
 const variable = z.object({ name: z.string(), value: z.unknown().optional() })
 const pod = z.object({ spec: z.object({ containers: z.array(z.object({ env: z.array(variable).default([]) })) }) })
 const podOrDaemonSet = pod.or(z.object({ spec: z.object({ template: pod }) }).transform(({ spec }) => spec.template))
 
-/** kube-vip has its BGP settings in variables, and often announces the control plane's address in the same sessions. */
+/**
+ * Reports a kube-vip pod that speaks BGP. Its peers are not converted: they are set in environment variables, and the same
+ * sessions often announce the control plane's address.
+ */
 export function readKubeVipPod(object: unknown): Refused | undefined {
   const variables = podOrDaemonSet.safeParse(object).data?.spec.containers.flatMap(({ env }) => env) ?? []
   if (!variables.some(({ name, value }) => name === 'bgp_enable' && String(value) === 'true')) return undefined

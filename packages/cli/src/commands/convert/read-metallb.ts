@@ -103,17 +103,17 @@ const IRREGULAR_NAMES: Readonly<Record<string, string>> = {
   localpref: 'localPref',
 }
 
-/** The CRDs have the fields of the ConfigMap in camel case. */
+/** Renames the ConfigMap's fields to those of the CRDs, such as `hold-time` to `holdTime`. */
 function renameFields(fields: Spec): Spec {
   const rename = (name: string) => IRREGULAR_NAMES[name] ?? name.replace(/-(.)/g, (_, letter: string) => letter.toUpperCase())
   return Object.fromEntries(Object.entries(fields).map(([name, value]) => [rename(name), value]))
 }
 
-/** Returns undefined for another ConfigMap. */
+/** Converts MetalLB's legacy ConfigMap. Returns undefined for any other ConfigMap. */
 export function readConfigMap(object: unknown): readonly Read[] | undefined {
   const yaml = configMap.safeParse(object).data?.data.config
   if (yaml === undefined || !/^\s*["']?address-pools["']?\s*:/m.test(yaml)) return undefined
-  const { data, error } = config.safeParse(parsedOrNot(yaml))
+  const { data, error } = config.safeParse(tryParseYaml(yaml))
   if (error) return [unreadable(error)]
   const aliases = Object.entries(data['bgp-communities']).map(([name, value]) => ({ name, value }))
   return [
@@ -125,7 +125,7 @@ export function readConfigMap(object: unknown): readonly Read[] | undefined {
 }
 
 function readPool(value: unknown, index: number): readonly Read[] {
-  const read = readPools(pool, value, (addressPool) =>
+  const items = readPools(pool, value, (addressPool) =>
     poolOf({
       ...addressPool,
       autoAssign: addressPool['auto-assign'],
@@ -133,17 +133,17 @@ function readPool(value: unknown, index: number): readonly Read[] {
       bgpAdvertisements: addressPool['bgp-advertisements'],
     }),
   )
-  return read.map((item) => ('why' in item ? locate(item, `address-pools.${index}`) : item))
+  return items.map((item) => ('why' in item ? withLocation(item, `address-pools.${index}`) : item))
 }
 
 function readBfdProfile(value: unknown, index: number): Read {
   const { data, error } = bfdProfile.safeParse(value)
-  if (error) return locate(unreadable(error), `bfd-profiles.${index}`)
+  if (error) return withLocation(unreadable(error), `bfd-profiles.${index}`)
   const { name, ...spec } = data
   return { kind: 'BFDProfile', name, spec: renameFields(spec) }
 }
 
-const locate = ({ why, message }: Refused, place: string): Refused => ({ why, message: `${place}: ${message}` })
+const withLocation = ({ why, message }: Refused, place: string): Refused => ({ why, message: `${place}: ${message}` })
 
 /** The values of MetalLB's chart up to 0.12 have the ConfigMap's text as `configInline`. */
 export function readInlineConfig(values: unknown): readonly Read[] | undefined {
@@ -153,12 +153,12 @@ export function readInlineConfig(values: unknown): readonly Read[] | undefined {
 
 function readPeer(value: unknown, name: string): readonly Read[] {
   const { data, error } = peer.safeParse(value)
-  if (error) return [locate(unreadable(error), name)]
+  if (error) return [withLocation(unreadable(error), name)]
   const { password, ...spec } = data
   return draftPeer(name, renameFields(spec), password ? `${name}-password` : undefined)
 }
 
-function parsedOrNot(text: string): unknown {
+function tryParseYaml(text: string): unknown {
   try {
     return parse(text, (_, value) => value ?? undefined, { logLevel: 'error' }) // a warning would quote the text, which may have passwords
   } catch {
@@ -176,7 +176,7 @@ interface OldPool {
 }
 
 function poolOf({
-  name: written,
+  name: originalName,
   protocol,
   addresses,
   autoAssign,
@@ -184,9 +184,12 @@ function poolOf({
   bgpAdvertisements,
 }: OldPool): readonly Read[] {
   if (protocol !== 'layer2' && protocol !== 'bgp')
-    return [{ why: 'Unreadable', message: `pool ${written} has protocol ${protocol}, which is neither layer2 nor bgp` }]
-  const name = toObjectName(written)
+    return [{ why: 'Unreadable', message: `pool ${originalName} has protocol ${protocol}, which is neither layer2 nor bgp` }]
+  const name = toObjectName(originalName)
+  // A BGP pool that lists no advertisement gets one with the defaults.
   const routes = bgpAdvertisements.length > 0 ? bgpAdvertisements : [{}]
-  const wish = { name, addresses, autoAssign, avoidBuggyIPs, interfaces: [], ...(protocol === 'bgp' && { routes }) }
-  return name === written ? [wish] : [wish, { note: `pool ${written} is now named ${name}: change the Services that request it` }]
+  const draft = { name, addresses, autoAssign, avoidBuggyIPs, interfaces: [], ...(protocol === 'bgp' && { routes }) }
+  return name === originalName
+    ? [draft]
+    : [draft, { note: `pool ${originalName} is now named ${name}: change the Services that request it` }]
 }

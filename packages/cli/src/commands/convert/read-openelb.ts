@@ -1,4 +1,7 @@
-/** OpenELB, network.kubesphere.io/v1alpha2: an Eip is a range of addresses, a BgpPeer a router, and the BgpConf this end of all sessions. */
+/**
+ * Converts OpenELB's objects. An Eip is a range of addresses, a BgpPeer is a router, and the BgpConf has the local settings of
+ * all BGP sessions.
+ */
 import { BITS, familyOf, parseIp } from '@clarion/inet'
 import { at } from '@clarion/kinds'
 import * as z from 'zod'
@@ -37,33 +40,34 @@ const eip = z.object({
 
 type Eip = z.output<typeof eip>
 
-export const readEip = (object: unknown, others: ObjectsOfKind): readonly Read[] =>
-  readPools(eip, object, (data) => convertEip(data, others))
+export const readEip = (object: unknown, objectsOfKind: ObjectsOfKind): readonly Read[] =>
+  readPools(eip, object, (data) => convertEip(data, objectsOfKind))
 
-function convertEip({ metadata: { name, annotations }, spec }: Eip, others: ObjectsOfKind): readonly Read[] {
+function convertEip({ metadata: { name, annotations }, spec }: Eip, objectsOfKind: ObjectsOfKind): readonly Read[] {
   const { protocol, priority, namespaces, namespaceSelector: matchLabels } = spec
   const isOnLan = protocol === 'layer2' || protocol === 'vip'
+  // `can_reach:IP` chooses the interface by a route instead of by its name.
   const isByReach = spec.interface.includes(':')
   const hasSelector = Object.keys(matchLabels).length > 0
   const isDefault = annotations[DEFAULT_EIP] === 'true'
   // The default Eip serves every namespace, whichever it names.
   const isBound = !isDefault && (namespaces.length > 0 || hasSelector)
   const serviceAllocation = {
-    priority: convertPriority(priority, others),
+    priority: convertPriority(priority, objectsOfKind),
     namespaces: namespaces.length > 0 ? namespaces : undefined,
     namespaceSelectors: hasSelector ? [{ matchLabels }] : undefined,
   }
-  const unbound = `Eip/${name} serves every namespace${isDefault ? ', because it is the default' : ' on request'}`
+  const unboundNote = `Eip/${name} serves every namespace${isDefault ? ', because it is the default' : ' on request'}`
   return [
     {
       name,
-      addresses: [whole(spec.address)],
-      autoAssign: (isDefault || isBound) && !spec.disable, // a Service gets the others only by name
+      addresses: [withPrefixLength(spec.address)],
+      autoAssign: (isDefault || isBound) && !spec.disable, // A Service must request any other Eip by name.
       interfaces: spec.interface === '' || isByReach ? [] : [spec.interface],
       serviceAllocation: isBound ? serviceAllocation : undefined,
       routes: isOnLan ? undefined : [{}],
     },
-    ...(isBound ? [noteRestriction(name)] : noteLeftOut(unbound, { priority, namespaces, namespaceSelector: hasSelector })),
+    ...(isBound ? [noteRestriction(name)] : noteLeftOut(unboundNote, { priority, namespaces, namespaceSelector: hasSelector })),
     ...refuseIf(protocol === 'vip', 'VipMode', 'Clarion runs no keepalived, so the pool is announced in layer 2'),
     ...refuseIf(
       isOnLan && isByReach,
@@ -76,13 +80,13 @@ function convertEip({ metadata: { name, annotations }, spec }: Eip, others: Obje
 }
 
 /** The lowest number wins in both programs. But an IPAddressPool with 0 comes last, so all numbers rise until the lowest is 1. */
-function convertPriority(priority: number, others: ObjectsOfKind): number | undefined {
-  const all = others('Eip').map((object) => Number(at(object, 'spec', 'priority')) || 0)
-  return all.some(Boolean) ? priority + 1 - Math.min(1, ...all) : undefined
+function convertPriority(priority: number, objectsOfKind: ObjectsOfKind): number | undefined {
+  const priorities = objectsOfKind('Eip').map((object) => Number(at(object, 'spec', 'priority')) || 0)
+  return priorities.some(Boolean) ? priority + 1 - Math.min(1, ...priorities) : undefined
 }
 
 /** OpenELB writes a single address without a length. */
-function whole(address: string): string {
+function withPrefixLength(address: string): string {
   const ip = parseIp(address)
   return ip === undefined ? address : `${ip}/${BITS[familyOf(ip)]}`
 }
@@ -128,7 +132,9 @@ const bgpPeer = z.object({
   }),
 })
 
-/** The peers take the other fields. */
+/**
+ * Only reports the settings of a BgpConf that are lost. `readBgpPeer` copies its AS number and graceful restart into each peer.
+ */
 export function readBgpConf(object: unknown): readonly Read[] {
   const { data, error } = bgpConf.safeParse(object)
   if (error) return [unreadable(error)]
@@ -144,20 +150,25 @@ export function readBgpConf(object: unknown): readonly Read[] {
   ]
 }
 
-export function readBgpPeer(object: unknown, others: ObjectsOfKind): Read | readonly Read[] {
+export function readBgpPeer(object: unknown, objectsOfKind: ObjectsOfKind): Read | readonly Read[] {
   const { data, error } = bgpPeer.safeParse(object)
   if (error) return unreadable(error)
-  const [own] = others('BgpConf').flatMap((object) => bgpConf.safeParse(object).data?.spec ?? [])
-  if (own === undefined) return { why: 'ReferenceMissing', message: 'its AS number is in BgpConf/default, which was not read' }
+  const [localConf] = objectsOfKind('BgpConf').flatMap((object) => bgpConf.safeParse(object).data?.spec ?? [])
+  if (localConf === undefined)
+    return { why: 'ReferenceMissing', message: 'its AS number is in BgpConf/default, which was not read' }
   const { name } = data.metadata
   const { conf, timers, transport, afiSafis, ebgpMultihop, gracefulRestart, nodeSelector } = data.spec
-  const { enabled: enableGracefulRestart, restartTime, ...ofRestart } = gracefulRestart ?? own.gracefulRestart ?? {}
-  const { enabled: ebgpMultiHop, ...ofMultihop } = ebgpMultihop ?? {}
-  const { holdTime, keepaliveInterval, connectRetry, ...ofTimers } = timers?.config ?? {}
+  const {
+    enabled: enableGracefulRestart,
+    restartTime,
+    ...otherRestartFields
+  } = gracefulRestart ?? localConf.gracefulRestart ?? {}
+  const { enabled: ebgpMultiHop, ...otherMultihopFields } = ebgpMultihop ?? {}
+  const { holdTime, keepaliveInterval, connectRetry, ...otherTimers } = timers?.config ?? {}
   const otherFamily = conf.neighborAddress?.includes(':') ? 'AFI_IP' : 'AFI_IP6'
   const spec = {
-    myASN: own.as,
-    localASN: conf.localAs === own.as ? undefined : conf.localAs,
+    myASN: localConf.as,
+    localASN: conf.localAs === localConf.as ? undefined : conf.localAs,
     peerASN: conf.peerAs,
     peerAddress: conf.neighborAddress,
     interface: conf.neighborInterface,
@@ -173,9 +184,9 @@ export function readBgpPeer(object: unknown, others: ObjectsOfKind): Read | read
   return [
     ...draftPeer(name, spec, conf.authPassword ? `${name}-password` : undefined, restartTime),
     ...noteLeftOut(`BGPPeer/${name}`, {
-      ...ofRestart,
-      ...ofMultihop,
-      ...ofTimers,
+      ...otherRestartFields,
+      ...otherMultihopFields,
+      ...otherTimers,
       mpGracefulRestart: afiSafis.map((afiSafi) => afiSafi.mpGracefulRestart),
     }),
     { note: `the router of BGPPeer/${name} must accept a session from each selected node, which has its own router ID` },

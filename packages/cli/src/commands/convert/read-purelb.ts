@@ -1,4 +1,7 @@
-/** PureLB's ServiceGroup. In purelb.io/v2 a routed group is `remote`; in v1 it is `local` too, and its subnet is that of no node. */
+/**
+ * Converts PureLB's ServiceGroups. In purelb.io/v2, a group is `local` if it is announced on the LAN, and `remote` if it is
+ * routed. In v1 both are `local`, and a group is routed if no node is in its subnet.
+ */
 import { type Cidr, cidrContains, type Family, parseAddresses, parseCidr, parseIp } from '@clarion/inet'
 import { at } from '@clarion/kinds'
 import * as z from 'zod'
@@ -25,7 +28,10 @@ const range = z.strictObject({
 })
 type Range = z.output<typeof range>
 
-/** Before dual stack, the fields of the only range stood in the group itself. */
+/**
+ * Parses `spec.local` or `spec.remote`, and collects its ranges in `all`. It extends `range`, because PureLB had the fields of a
+ * single range at this level before it supported dual stack.
+ */
 const ranges = range
   .extend({
     v4pool: range.optional(),
@@ -62,85 +68,94 @@ const node = z.object({ status: z.object({ addresses: z.array(z.object({ address
 
 type ServiceGroup = z.output<typeof serviceGroup>
 
-export const readServiceGroup = (object: unknown, others: ObjectsOfKind): readonly Read[] =>
-  readPools(serviceGroup, object, (group) => convertGroup(group, others))
+export const readServiceGroup = (object: unknown, objectsOfKind: ObjectsOfKind): readonly Read[] =>
+  readPools(serviceGroup, object, (group) => convertGroup(group, objectsOfKind))
 
-function convertGroup(group: ServiceGroup, others: ObjectsOfKind): readonly Read[] {
+function convertGroup(group: ServiceGroup, objectsOfKind: ObjectsOfKind): readonly Read[] {
   const { name } = group.metadata
   const { local, remote, netbox, external, namespaces, enforceNamespaces } = group.spec
-  const { all = [], multiPool, balancePools } = remote ?? local ?? {}
-  const ofIpam = refuseIf(
+  const { all: groupRanges = [], multiPool, balancePools } = remote ?? local ?? {}
+  const ipamRefusals = refuseIf(
     (netbox ?? external) !== undefined,
     'ExternalIpam',
     'another system gives its addresses; a pool can follow NetBox instead, see docs/netbox.md',
   )
-  if (all.length === 0) return ofIpam.length > 0 ? ofIpam : [{ why: 'NoAddresses', message: 'it names no addresses' }]
+  if (groupRanges.length === 0)
+    return ipamRefusals.length > 0 ? ipamRefusals : [{ why: 'NoAddresses', message: 'it names no addresses' }]
   const isDefault = name === DEFAULT_GROUP
   const isBound = namespaces.length > 0 && (enforceNamespaces === true || !isDefault)
-  const defaultOf = isBound ? listDefaultNamespaces(group, others) : []
-  const wish = {
+  const defaultNamespaces = isBound ? listDefaultNamespaces(group, objectsOfKind) : []
+  const draft = {
     name,
-    addresses: [...new Set(all.map(({ pool }) => pool))],
-    autoAssign: isDefault || (isBound && defaultOf.length === namespaces.length),
+    addresses: [...new Set(groupRanges.map(({ pool }) => pool))],
+    autoAssign: isDefault || (isBound && defaultNamespaces.length === namespaces.length),
     interfaces: [],
     serviceAllocation: isBound ? { namespaces } : undefined,
   }
   return [
-    ...announcePool(wish, all, group, others),
+    ...announcePool(draft, groupRanges, group, objectsOfKind),
     ...(isBound ? [noteRestriction(name)] : noteLeftOut(`ServiceGroup/${name} serves every namespace`, { namespaces })),
-    ...ofIpam,
+    ...ipamRefusals,
     ...refuseIf(
       isBound && enforceNamespaces,
       'PinnedOtherwise',
       'enforceNamespaces: its namespaces can also use the pools that are open to all',
     ),
     ...refuseIf(
-      !wish.autoAssign && defaultOf.length > 0,
+      !draft.autoAssign && defaultNamespaces.length > 0,
       'PinnedOtherwise',
-      `it is the default of only some of its namespaces, so Services in ${defaultOf.join(', ')} must request the pool`,
+      `it is the default of only some of its namespaces, so Services in ${defaultNamespaces.join(', ')} must request the pool`,
     ),
     ...refuseIf(multiPool, 'FieldWithoutEquivalent', 'multiPool: a Service gets only one IP of each family'),
     ...refuseIf(balancePools, 'FieldWithoutEquivalent', 'balancePools: a pool fills one range after another'),
   ]
 }
 
-/** A Service that names no group gets the only one of its namespace, or else the marked one. */
-function listDefaultNamespaces({ spec }: ServiceGroup, others: ObjectsOfKind): readonly string[] {
-  const served = others('ServiceGroup').flatMap((object) => at(object, 'spec', 'namespaces'))
-  return spec.namespaces.filter((name) => spec.namespaceDefault === true || served.indexOf(name) === served.lastIndexOf(name))
+/** Lists the namespaces whose Services get this group without naming it: it is their only group, or has `namespaceDefault`. */
+function listDefaultNamespaces({ spec }: ServiceGroup, objectsOfKind: ObjectsOfKind): readonly string[] {
+  const namespacesOfAllGroups = objectsOfKind('ServiceGroup').flatMap((object) => at(object, 'spec', 'namespaces'))
+  return spec.namespaces.filter(
+    (name) => spec.namespaceDefault === true || namespacesOfAllGroups.indexOf(name) === namespacesOfAllGroups.lastIndexOf(name),
+  )
 }
 
+/**
+ * Chooses between layer 2 and BGP for the pool. For a v1 group without Nodes to compare, it guesses BGP if an aggregation is set.
+ */
 function announcePool(
-  wish: Wish,
-  all: readonly Range[],
+  draft: Wish,
+  groupRanges: readonly Range[],
   { apiVersion, spec: { remote } }: ServiceGroup,
-  others: ObjectsOfKind,
+  objectsOfKind: ObjectsOfKind,
 ): readonly Read[] {
-  const { name } = wish
-  const isRemote = apiVersion === 'purelb.io/v1' ? isApartFromNodes(all, others('Node')) : remote !== undefined
-  const isRouted = isRemote ?? all.some(({ aggregation }) => aggregation !== '')
+  const { name } = draft
+  const isRemote = apiVersion === 'purelb.io/v1' ? isApartFromNodes(groupRanges, objectsOfKind('Node')) : remote !== undefined
+  const isRouted = isRemote ?? groupRanges.some(({ aggregation }) => aggregation !== '')
   const guess = `ServiceGroup/${name} is taken as ${isRouted ? 'routed' : 'on the LAN'}: add the Nodes to the files to be sure`
   const notes = isRemote === undefined ? [{ note: guess }] : []
-  if (!isRouted) return [wish, ...notes]
-  const [v4, v6] = [aggregationOf(all, 'ipv4'), aggregationOf(all, 'ipv6')]
+  if (!isRouted) return [draft, ...notes]
+  const [v4, v6] = [aggregationOf(groupRanges, 'ipv4'), aggregationOf(groupRanges, 'ipv6')]
   if (v4 === null || v6 === null)
     notes.push({ note: `pool ${name} has host routes in place of its aggregate: let the routers accept them` })
-  return [{ ...wish, routes: [{ aggregationLength: v4 ?? undefined, aggregationLengthV6: v6 ?? undefined }] }, ...notes]
+  return [{ ...draft, routes: [{ aggregationLength: v4 ?? undefined, aggregationLengthV6: v6 ?? undefined }] }, ...notes]
 }
 
-/** Returns undefined if the nodes or the subnets are not known. */
-function isApartFromNodes(all: readonly Range[], nodes: readonly unknown[]): boolean | undefined {
+/** Whether no node has an address in the group's subnets. Returns undefined if the nodes or the subnets are unknown. */
+function isApartFromNodes(groupRanges: readonly Range[], nodes: readonly unknown[]): boolean | undefined {
   const ips = nodes
     .flatMap((object) => node.safeParse(object).data?.status.addresses ?? [])
     .flatMap(({ address }) => parseIp(address) ?? [])
-  const subnets = all.flatMap(({ subnet }) => parseCidr(subnet) ?? [])
+  const subnets = groupRanges.flatMap(({ subnet }) => parseCidr(subnet) ?? [])
   if (ips.length === 0 || subnets.length === 0) return undefined
   return !subnets.some((subnet) => ips.some((ip) => cidrContains(subnet, ip)))
 }
 
-/** Returns the length of the routes of a family, or null if they differ or are wider than the pool, which no BGPAdvertisement allows. */
-function aggregationOf(all: readonly Range[], family: Family): number | null | undefined {
-  const ofFamily = all.filter(({ pool }) => cidrsOf(pool)[0]?.family === family)
+/**
+ * Returns the prefix length of a family's routes, or undefined if the group has no range of that family. Returns null if the
+ * lengths differ or a route is wider than the pool, which no BGPAdvertisement allows.
+ */
+function aggregationOf(groupRanges: readonly Range[], family: Family): number | null | undefined {
+  const ofFamily = groupRanges.filter(({ pool }) => cidrsOf(pool)[0]?.family === family)
   const lengths = new Set(ofFamily.map(({ aggregation, subnet }) => Number((aggregation || subnet).split('/').at(-1))))
   const [length] = lengths
   if (length === undefined) return undefined

@@ -1,4 +1,4 @@
-/** One archive for a person who helps from outside. */
+/** `clarion diagnose` writes a support bundle: an archive of objects and logs, for a helper who has no access to the cluster. */
 import { writeFile } from 'node:fs/promises'
 import { promisify } from 'node:util'
 import { gzip } from 'node:zlib'
@@ -9,6 +9,7 @@ import { type Collected, collect } from './collect.ts'
 
 export interface DiagnoseOptions extends CommonOptions {
   readonly archive?: string
+  /** How many lines are taken from the end of each log. */
   readonly lines: number
 }
 
@@ -17,28 +18,28 @@ export interface DiagnoseReport extends Omit<Collected, 'files'> {
   readonly files: readonly string[]
 }
 
-const OWNERS_ONLY = 0o600
+const OWNER_ONLY_MODE = 0o600
 
-/** It works without Clarion: none of its kinds must exist. */
+/** Writes the archive. This also works in a cluster that lacks Clarion's CRDs. */
 export async function diagnose(options: DiagnoseOptions): Promise<DiagnoseReport> {
   const { cluster, lines } = options
   if (cluster.at === 'folder') throw new CommandRefused('A folder of manifests is already complete: archive the folder itself.')
   const client = await connectClient(options)
   try {
     const { settings } = await locateInstallation(client, options)
-    const at = new Date().toISOString()
+    const timestamp = new Date().toISOString()
     const { files, ...gaps } = await collect(client, settings, lines)
-    const name = `clarion-diagnose-${at.slice(0, 19).replaceAll(/\D/g, '')}`
-    const about = `clarion ${VERSION}, ${at}, namespace ${settings.namespace}\n${renderGaps(gaps)}`
-    const all = [...files, ['about.txt', about] as const]
-    const entries = all.map(
-      ([file, text]): TarEntry => ({ kind: 'file', path: `${name}/${file}`, mode: OWNERS_ONLY, bytes: Buffer.from(text) }),
+    const name = `clarion-diagnose-${timestamp.slice(0, 19).replaceAll(/\D/g, '')}`
+    const about = `clarion ${VERSION}, ${timestamp}, namespace ${settings.namespace}\n${renderGaps(gaps)}`
+    const allFiles = [...files, ['about.txt', about] as const]
+    const entries = allFiles.map(
+      ([file, text]): TarEntry => ({ kind: 'file', path: `${name}/${file}`, mode: OWNER_ONLY_MODE, bytes: Buffer.from(text) }),
     )
     const archive = options.archive ?? `${name}.tar.gz`
-    await writeFile(archive, await promisify(gzip)(tar(entries)), { mode: OWNERS_ONLY }).catch((error: unknown) => {
+    await writeFile(archive, await promisify(gzip)(tar(entries)), { mode: OWNER_ONLY_MODE }).catch((error: unknown) => {
       throw new CommandRefused(`${archive} cannot be written: ${error instanceof Error ? error.message : String(error)}.`)
     })
-    return { archive, files: all.map(([file]) => file).sort(), ...gaps }
+    return { archive, files: allFiles.map(([file]) => file).sort(), ...gaps }
   } finally {
     client.close()
   }

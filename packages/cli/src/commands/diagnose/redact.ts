@@ -6,43 +6,52 @@ import { isKnownAnnotation, isPlainObject, type PlainObject } from '@clarion/kin
 
 export const REDACTED = '[redacted]'
 
-const WORDS =
+const SECRET_WORDS =
   'password|passwd|passphrase|token|secret[-_]?key|secret|api[-_]?key|access[-_]?key|private[-_]?key|credentials?|authorization'
-/** Fields and names of variables with these ends. `passwordSecret: {name}` and `secretName` are only references, and stay. */
-const NAMED_SO = new RegExp(`(?:${WORDS})$`, 'i')
-/** `password: x`, `password="x y"`, `--token=x`: up to the closing quote, or to the next space. */
-const ASSIGNED = new RegExp(`((?:${WORDS})[\\\\"']*\\s*[:=]\\s*)(?:(\\\\*["'])(?:\\\\.|(?!\\2)[^\\\\])*(?:\\2|$)|\\S+)`, 'gi')
-const FLAG = new RegExp(`^--?[\\w-]*(?:${WORDS})$`, 'i')
-const FORMS: readonly RegExp[] = [
+/**
+ * Matches a field or variable whose name ends in a secret word. References stay: `secretName`, and the object `passwordSecret`.
+ */
+const SECRET_NAME = new RegExp(`(?:${SECRET_WORDS})$`, 'i')
+/**
+ * Matches `password: x`, `password="x y"` or `--token=x`, up to the closing quote or the next space. Group 1 is the name with its
+ * separator, and group 2 is the opening quote, which may be escaped.
+ */
+const SECRET_ASSIGNMENT = new RegExp(
+  `((?:${SECRET_WORDS})[\\\\"']*\\s*[:=]\\s*)(?:(\\\\*["'])(?:\\\\.|(?!\\2)[^\\\\])*(?:\\2|$)|\\S+)`,
+  'gi',
+)
+/** Matches a flag such as `--token`, whose value is the next argument. */
+const SECRET_FLAG = new RegExp(`^--?[\\w-]*(?:${SECRET_WORDS})$`, 'i')
+const SECRET_FORMATS: readonly RegExp[] = [
   /-----BEGIN [A-Z ]*PRIVATE KEY-----[\s\S]*?(?:-----END [A-Z ]*PRIVATE KEY-----|$)/g,
   /\beyJ[\w-]+\.[\w-]+\.[\w-]*/g, // a JWT, as service accounts have
 ]
 const BEARER = /\b(Bearer|Basic)\s+[\w.~+/=-]+/gi
-const IN_URL = /(:\/\/)[^\s/@]+@/g
+const URL_CREDENTIALS = /(:\/\/)[^\s/@]+@/g
 
-/** Repeats the whole object, or names the writer of each field: large, and useless here. */
-const LEFT_OUT: ReadonlySet<string> = new Set(['managedFields', 'kubectl.kubernetes.io/last-applied-configuration'])
+/** These keys are dropped, because their values are large and do not help a diagnosis. */
+const OMITTED_KEYS: ReadonlySet<string> = new Set(['managedFields', 'kubectl.kubernetes.io/last-applied-configuration'])
 
-/** A text without secrets; JSON, also at the end of a line, is searched by its fields. */
+/** Removes secrets from a text. JSON is redacted field by field, whether it is the whole text or the end of a line. */
 export function redactText(text: string): string {
-  const formed = FORMS.reduce((so, form) => so.replaceAll(form, REDACTED), text)
-  return json(formed) ?? formed.split('\n').map(redactLine).join('\n')
+  const withoutKeys = SECRET_FORMATS.reduce((result, form) => result.replaceAll(form, REDACTED), text)
+  return redactJson(withoutKeys) ?? withoutKeys.split('\n').map(redactLine).join('\n')
 }
 
 function redactLine(line: string): string {
   const brace = line.indexOf('{')
-  const end = brace < 0 ? undefined : json(line.slice(brace))
-  return end === undefined ? redactWords(line) : `${redactWords(line.slice(0, brace))}${end}`
+  const jsonTail = brace < 0 ? undefined : redactJson(line.slice(brace))
+  return jsonTail === undefined ? redactWords(line) : `${redactWords(line.slice(0, brace))}${jsonTail}`
 }
 
 const redactWords = (text: string): string =>
   text
     .replaceAll(BEARER, `$1 ${REDACTED}`)
-    .replaceAll(IN_URL, `$1${REDACTED}@`)
-    .replaceAll(ASSIGNED, (_, name: string) => `${name}${REDACTED}`)
+    .replaceAll(URL_CREDENTIALS, `$1${REDACTED}@`)
+    .replaceAll(SECRET_ASSIGNMENT, (_, name: string) => `${name}${REDACTED}`)
 
-/** Undefined: it is no object in JSON. */
-function json(text: string): string | undefined {
+/** Returns undefined unless the text is a JSON object, array or string. */
+function redactJson(text: string): string | undefined {
   if (!/^\s*[[{"]/.test(text)) return undefined
   try {
     const value: unknown = JSON.parse(text)
@@ -52,28 +61,28 @@ function json(text: string): string | undefined {
   }
 }
 
-/** A value of the API without secrets; of a Secret only its existence. */
+/** Returns a deep copy of an API value without secrets. A Secret object loses `data` and `stringData`. */
 export function redact(value: unknown): unknown {
   if (typeof value === 'string') return redactText(value)
   if (typeof value === 'bigint') return String(value)
-  if (Array.isArray(value)) return value.map((item, i) => (isFlag(value[i - 1]) ? REDACTED : redact(item)))
+  if (Array.isArray(value)) return value.map((item, i) => (isSecretFlag(value[i - 1]) ? REDACTED : redact(item)))
   if (!isPlainObject(value)) return value
   const isSecret = value.kind === 'Secret'
-  const isNamedSo = typeof value.name === 'string' && NAMED_SO.test(value.name) // an environment variable
-  const kept = Object.entries(value).filter(([key]) => !LEFT_OUT.has(key) && !(isSecret && /^(stringD|d)ata$/.test(key)))
+  const isSecretVariable = typeof value.name === 'string' && SECRET_NAME.test(value.name) // an environment variable
+  const entries = Object.entries(value).filter(([key]) => !OMITTED_KEYS.has(key) && !(isSecret && /^(stringD|d)ata$/.test(key)))
   return Object.fromEntries(
-    kept.map(([key, inside]) => {
-      if (key === 'annotations' && isPlainObject(inside)) return [key, redactAnnotations(inside)]
-      const hides = typeof inside === 'string' && (NAMED_SO.test(key) || (isNamedSo && key === 'value'))
-      return [key, hides ? REDACTED : redact(inside)]
+    entries.map(([key, fieldValue]) => {
+      if (key === 'annotations' && isPlainObject(fieldValue)) return [key, redactAnnotations(fieldValue)]
+      const isSensitive = typeof fieldValue === 'string' && (SECRET_NAME.test(key) || (isSecretVariable && key === 'value'))
+      return [key, isSensitive ? REDACTED : redact(fieldValue)]
     }),
   )
 }
 
-/** Other tools keep copies of whole objects in annotations, also packed ones. So only the values of our own annotations stay. */
+/** Keeps only the values of annotations that Clarion knows. Other tools store whole objects in theirs, sometimes compressed. */
 function redactAnnotations(annotations: PlainObject): unknown {
-  const kept = Object.entries(annotations).filter(([name]) => !LEFT_OUT.has(name))
-  return Object.fromEntries(kept.map(([name, value]) => [name, isKnownAnnotation(name) ? redact(value) : REDACTED]))
+  const entries = Object.entries(annotations).filter(([name]) => !OMITTED_KEYS.has(name))
+  return Object.fromEntries(entries.map(([name, value]) => [name, isKnownAnnotation(name) ? redact(value) : REDACTED]))
 }
 
-const isFlag = (before: unknown): boolean => typeof before === 'string' && FLAG.test(before)
+const isSecretFlag = (argument: unknown): boolean => typeof argument === 'string' && SECRET_FLAG.test(argument)

@@ -1,4 +1,4 @@
-/** Checks everything that can be checked from its place, and names the skipped checks. */
+/** `clarion doctor` runs all checks that are possible from this machine, and names those that it skips. */
 
 import {
   type ClusterConnection,
@@ -18,45 +18,46 @@ import { commandsAt } from '../../output/shell.ts'
 import { repeatUntilHealthy } from './repeat.ts'
 
 export interface DoctorOptions extends ConnectOptions {
-  /** In milliseconds. */
+  /** How long to repeat the checks until the installation is healthy, in milliseconds. */
   readonly wait?: number
 }
 
 export function runDoctor(
-  words: readonly string[],
+  ipArguments: readonly string[],
   options: DoctorOptions,
   warn: (text: string) => void,
   showProgress: (line: string) => void,
 ): Promise<Examination> {
-  const named = words.map(addressOf)
+  const named = ipArguments.map(parseIpArgument)
   const memory = new TrialMemory()
-  const onProgress = (done: number, all: number) => showProgress(done === all ? '' : `Tested ${done} of ${all} Services`)
-  return repeatUntilHealthy(options.wait ?? 0, warn, async (isLast) => {
+  const onProgress = (done: number, total: number) => showProgress(done === total ? '' : `Tested ${done} of ${total} Services`)
+  return repeatUntilHealthy(options.wait ?? 0, warn, async (isLastRound) => {
     const connection = await connectCluster(options, { also: [...BGP_KINDS, 'ConfigurationState'], mayBeForbidden: true })
-    const connects = !options.connect ? 'never' : isLast ? 'always' : 'if healthy'
-    const examined = await examineInstallation(connection, { named, connects, memory, onProgress }).finally(connection.close)
+    const connects = !options.connect ? 'never' : isLastRound ? 'always' : 'if healthy'
+    const examination = await examineInstallation(connection, { named, connects, memory, onProgress }).finally(connection.close)
     const scope = options.given.has('namespace') ? [{ check: 'cluster', ...note(describeScope(connection)) }] : []
-    // The commands get their options here, because their length decides how the lines are wrapped.
+    // Suggested commands get options such as --context before rendering, because their length decides how the lines are wrapped.
     const { aimAll } = commandsAt({ ...options, ...connection.settings })
-    const result = aimAll({ ...examined, findings: [...scope, ...examined.findings] })
-    return { result, obstacle: result.findings.find(isProblem)?.message ?? describeStarting(connection, examined) }
+    const result = aimAll({ ...examination, findings: [...scope, ...examination.findings] })
+    return { result, obstacle: result.findings.find(isProblem)?.message ?? describeStarting(connection, examination) }
   })
 }
 
-/** A speaker that has just started is no problem, but the installation is not complete yet. */
+/** Returns a reason for `--wait` to go on although no check has failed: speakers are starting, or the heartbeats have a note. */
 function describeStarting({ facts }: ClusterConnection, { findings }: Examination): string | undefined {
   const nodes = [...facts.speakers.values()].filter(({ state }) => state === 'starting').map(({ node }) => node)
   if (nodes.length > 0) return `speakers are starting on ${nameSome(nodes)}`
   return findings.find(({ check, level }) => check === 'heartbeats' && level === 'note')?.message
 }
 
-function describeScope({ facts, namespace, settings: { serviceNamespace: only } }: ClusterConnection): string {
-  if (only === undefined) return `${namespace} is taken as Clarion’s namespace, and the Services of all namespaces are checked`
-  const isEmpty = !facts.services.values().some((view) => view.namespace === only)
-  return `only the Services in the namespace ${only} are checked${isEmpty ? ', and it has none of type LoadBalancer' : ''}`
+function describeScope({ facts, namespace, settings: { serviceNamespace: checkedNamespace } }: ClusterConnection): string {
+  if (checkedNamespace === undefined)
+    return `${namespace} is taken as Clarion’s namespace, and the Services of all namespaces are checked`
+  const isEmpty = !facts.services.values().some((service) => service.namespace === checkedNamespace)
+  return `only the Services in the namespace ${checkedNamespace} are checked${isEmpty ? ', and it has none of type LoadBalancer' : ''}`
 }
 
-function addressOf(text: string): Ip {
+function parseIpArgument(text: string): Ip {
   const ip = parseIp(text)
   if (ip === undefined) throw new CommandRefused(`${JSON.stringify(text)} is not an IP address.`)
   return ip

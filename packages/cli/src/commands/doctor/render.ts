@@ -1,26 +1,27 @@
-/** The findings of `doctor` for a person. */
+/** Renders the findings of `clarion doctor` as text. */
 
 import { type Attempt, type Examination, type FindingLine, isErratic, nameSome } from '@clarion/diagnosis'
 import { countOf } from '@clarion/ui'
 import type { Paint } from '../../output/paint.ts'
 import { wrapWords } from '../../output/wrap.ts'
 
-/** Without `-o wide`, the other checks are left out if they are ok or skipped. */
+/** Without `-o wide`, a check that is ok or skipped is shown only if it is in this list. */
 const MAIN_CHECKS: readonly string[] = ['cluster', 'connect', 'controller', 'speakers', 'services', 'owners']
 const MAX_HARMLESS_LINES = 12
-/** With the verdict they fill a screen of 24 lines. */
+/** This many lines of findings, with the summary below them, fill a screen of 24 lines. */
 const MAX_LINES = 19
+/** Without `-o wide`, the summary names at most this many things that the connection test could not prove. */
 const MAX_UNPROVEN = 3
-const INDENT = 23
-const NARROWEST_TEXT = 30
+const INDENT_COLUMNS = 23
+const MIN_TEXT_COLUMNS = 30
 
 const isHarmless = ({ level, cause }: FindingLine): boolean => cause === undefined && (level === 'ok' || level === 'skipped')
 
-/** A finding with a cause is a problem too, although its level does not say so. */
+/** A finding with a `cause` follows from another problem, so it counts as a fault whatever its level. */
 const isFault = ({ level, cause }: FindingLine): boolean => level === 'problem' || level === 'warning' || cause !== undefined
 
 /** Every fault is shown. Notes, and then the main checks that have passed, get the rest of the screen. */
-function shorten(findings: readonly FindingLine[], countLines: (finding: FindingLine) => number): readonly FindingLine[] {
+function fitToScreen(findings: readonly FindingLine[], countLines: (finding: FindingLine) => number): readonly FindingLine[] {
   const notes = findings.filter((finding) => !isFault(finding) && !isHarmless(finding))
   const harmless = MAIN_CHECKS.flatMap((main) => findings.filter((finding) => finding.check === main && isHarmless(finding)))
   const shown = new Set(findings.filter(isFault))
@@ -40,35 +41,35 @@ function renderFinding({ check, level, message, remedy, cause }: FindingLine, pa
     problem: paint.bad('PROBLEM'),
     skipped: paint.dim('skipped'),
   }
-  const width = Math.max(NARROWEST_TEXT, (paint.columns ?? Infinity) - INDENT)
+  const width = Math.max(MIN_TEXT_COLUMNS, (paint.columns ?? Infinity) - INDENT_COLUMNS)
   const fix =
     remedy === null ? [] : wrapWords(`Fix: ${remedy}`, width).map((line) => line.replace(/^Fix:/, (word) => paint.dim(word)))
   const head = `${cause === undefined ? mark[level] : '  hence'}  ${check.padEnd(14)}`
-  return [...wrapWords(message, width), ...fix].map((line, i) => (i === 0 ? head : ' '.repeat(INDENT)) + line)
+  return [...wrapWords(message, width), ...fix].map((line, i) => (i === 0 ? head : ' '.repeat(INDENT_COLUMNS)) + line)
 }
 
 export function renderFindings(examination: Examination, isWide: boolean, paint: Paint): string {
   const { findings } = examination
-  const shown = isWide ? findings : shorten(findings, (finding) => renderFinding(finding, paint).length)
+  const shown = isWide ? findings : fitToScreen(findings, (finding) => renderFinding(finding, paint).length)
   const hidden = findings.filter((finding) => !shown.includes(finding))
   const more = `-o wide shows ${countOf(hidden.length, 'more finding')}.`
   return [
     ...shown.flatMap((finding) => renderFinding(finding, paint)),
     ...(hidden.length === 0 ? [] : [paint.dim(more)]),
     '',
-    ...wrapWords(sumUp(examination, isWide), paint.columns ?? Infinity),
+    ...wrapWords(renderSummary(examination, isWide), paint.columns ?? Infinity),
     '',
   ].join('\n')
 }
 
-function sumUp({ verdict, announced, connections }: Examination, isWide: boolean): string {
+function renderSummary({ verdict, announced, connections }: Examination, isWide: boolean): string {
   const { checks, services } = verdict.untested
   const { unproven = [] } = verdict
   const limits = isWide ? unproven : unproven.slice(0, MAX_UNPROVEN)
   const failed = connections.filter((connection) => connection.verdict.outcome === 'Fails').map(({ service }) => service)
   return [
     verdict.message,
-    ...(connections.length === 0 ? [] : [countConnections(connections, announced)]),
+    ...(connections.length === 0 ? [] : [describeConnectionCounts(connections, announced)]),
     ...(connections.length === 0 || services.length === 0 ? [] : [`Not tested: ${nameSome(services)}.`]),
     ...(failed.length === 0 || !isWide ? [] : [`Failed: ${failed.join(', ')}.`]),
     ...limits,
@@ -77,7 +78,7 @@ function sumUp({ verdict, announced, connections }: Examination, isWide: boolean
   ].join(' ')
 }
 
-function countConnections(attempts: readonly Attempt[], announced: number): string {
+function describeConnectionCounts(attempts: readonly Attempt[], announced: number): string {
   const reached = attempts.filter(({ verdict }) => verdict.outcome === 'Works').length
   const failed = attempts.filter(({ result }) => result === 'Failed').length
   const erratic = attempts.filter(({ ports }) => ports.some((port) => isErratic(port) && !port.isLimited)).length

@@ -14,27 +14,30 @@ import type { Answer } from '../../output/answer.ts'
 import { tabulateAddresses } from '../addresses.ts'
 import { renderExplanation } from './render.ts'
 
+/** Runs `clarion explain`. `words` name a Service, or an address with an optional port. */
 export async function runExplain(
   connection: ClusterConnection,
   options: ConnectOptions,
   words: readonly string[],
 ): Promise<Answer> {
   const { target } = parseSubject(words)
-  const answer = async (found: Explanation) => toAnswer(target ? await evaluateTarget(found, target, connection) : found)
+  const finish = async (explanation: Explanation) =>
+    toAnswer(target ? await evaluateTarget(explanation, target, connection) : explanation)
   const forbidden = findForbidden(connection)
-  if (forbidden !== undefined) return answer(await explainInNamespace(words, connection, options, forbidden))
+  // A user who may not read the whole cluster gets an explanation from the Service's namespace.
+  if (forbidden !== undefined) return finish(await explainInNamespace(words, connection, options, forbidden))
   const subject = await findSubject(words, connection, options)
   if ('address' in subject) return { value: subject, text: () => tabulateAddresses([subject.address]), code: 0 }
-  const view = connection.facts.services.get(subject.key)
-  const [found, [row]] = await Promise.all([
+  const service = connection.facts.services.get(subject.key)
+  const [explanation, [prediction]] = await Promise.all([
     explainService(subject.key, connection, new Date().toISOString(), { connect: options.connect, target }),
-    view && connection.client ? predictNodeFailures(connection, [view]) : [],
+    service && connection.client ? predictNodeFailures(connection, [service]) : [],
   ])
-  const nodeFailure = row?.outcome === 'NotAnnounced' || found.addresses.length === 0 ? undefined : row
-  return answer({
-    ...found,
+  const nodeFailure = prediction?.outcome === 'NotAnnounced' || explanation.addresses.length === 0 ? undefined : prediction
+  return finish({
+    ...explanation,
     nodeFailure,
-    notes: [...subject.sharers.map((key) => `${key} has this address too`), ...found.notes],
+    notes: [...subject.sharers.map((key) => `${key} has this address too`), ...explanation.notes],
   })
 }
 
@@ -44,6 +47,9 @@ const toAnswer = (explanation: Explanation): Answer => ({
   code: hasFailed(explanation) ? 1 : 0,
 })
 
-/** Only --connect can fail: if no connection opened, or by the verdict, as for a Service that works only sometimes. */
+/**
+ * The exit code is 1 only with --connect: if no connection opened, or if the verdict is Fails, as for a Service that works only
+ * sometimes.
+ */
 const hasFailed = ({ connection, verdict }: Explanation): boolean =>
   connection !== undefined && (connection.result === 'Failed' || verdict.outcome === 'Fails')

@@ -1,4 +1,6 @@
-/** An explanation for a person: the verdict, the addresses and their reason, then the announcing node. Each refusal comes with its remedy. */
+/**
+ * Renders the output of `clarion explain`: the verdict, the allocation, then the announcement. Each refusal comes with its fix.
+ */
 
 import { isIPv6 } from 'node:net'
 import {
@@ -45,7 +47,7 @@ export function renderExplanation(explanation: Explanation, paint: Paint): strin
     `\n${paint.strong('Allocation')}\n`,
     renderDecision(decision, paint),
     usesLayer2(explanation)
-      ? `\n${paint.strong('Announcement')}, ${source(announcement)}\n${renderAnnouncement(announcement, paint)}`
+      ? `\n${paint.strong('Announcement')}, ${describeSource(announcement)}\n${renderAnnouncement(announcement, paint)}`
       : '',
     bgp === undefined ? '' : `\n${paint.strong('BGP')}\n${renderBgp(bgp, paint)}`,
     nodeFailure === undefined ? '' : `\n${paint.strong('If a node dies')}\n${renderNodeFailure(nodeFailure, paint)}`,
@@ -71,14 +73,14 @@ function renderDecision(
   { decision, addresses, pool, how, no: refusal, lost, additional, pools }: DecisionPart,
   paint: Paint,
 ): string {
-  const at = `${addresses.join(', ')}${pool === null ? '' : ` of pool ${pool}`}`
-  const said: Readonly<Record<string, string>> = {
-    Kept: paint.good(`keeps ${at}`),
-    Granted: paint.good(`is given ${at} (${how})`),
-    Refused: addresses.length > 0 ? `keeps ${at}, but its request is refused` : paint.bad('gets no address'),
+  const addressesInPool = `${addresses.join(', ')}${pool === null ? '' : ` of pool ${pool}`}`
+  const summaries: Readonly<Record<string, string>> = {
+    Kept: paint.good(`keeps ${addressesInPool}`),
+    Granted: paint.good(`is given ${addressesInPool} (${how})`),
+    Refused: addresses.length > 0 ? `keeps ${addressesInPool}, but its request is refused` : paint.bad('gets no address'),
   }
   return [
-    `  ${said[decision] ?? 'is not handled by Clarion'}\n`,
+    `  ${summaries[decision] ?? 'is not handled by Clarion'}\n`,
     ...[refusal, lost].flatMap((reason) => (reason === null ? [] : renderReason(reason, paint))),
     additional === null ? '' : renderReason(additional, paint, 'no second address, '),
     pools.length === 0
@@ -91,10 +93,10 @@ function renderDecision(
   ].join('')
 }
 
-const renderReason = ({ why, message, remedy }: Reason, paint: Paint, before = ''): string =>
-  `  ${before}${paint.bad(why)}: ${message}\n  ${paint.dim('Fix:')} ${remedy}\n`
+const renderReason = ({ why, message, remedy }: Reason, paint: Paint, prefix = ''): string =>
+  `  ${prefix}${paint.bad(why)}: ${message}\n  ${paint.dim('Fix:')} ${remedy}\n`
 
-function source({ from, at }: AnnouncementPart): string {
+function describeSource({ from, at }: AnnouncementPart): string {
   if (from === 'unknown') return 'unknown'
   if (from === 'statuses') return `as ServiceL2Status objects reported at ${at}`
   return from === 'speakers' ? `as the speakers reported at ${at}` : `computed at ${at}: no speaker answered`
@@ -103,12 +105,14 @@ function source({ from, at }: AnnouncementPart): string {
 function renderOwner(owner: OwnerPart, { from, at }: AnnouncementPart, paint: Paint): string {
   const { address, node, interfaces, since, standsInFor } = owner
   if (node === null) return `  ${paint.bad(`no node announces ${address}`)}\n`
-  const what = `${address}${interfaces.length > 0 ? ` on ${interfaces.join(', ')}` : ''} with ${isIPv6(address) ? 'NDP' : 'ARP'}`
-  if (from === 'computed') return `  ${node} should announce ${what}\n`
-  const said =
-    since === null ? `${node} announces ${what}` : `${node} has announced ${what} for ${age(Date.parse(since), Date.parse(at))}`
+  const announced = `${address}${interfaces.length > 0 ? ` on ${interfaces.join(', ')}` : ''} with ${isIPv6(address) ? 'NDP' : 'ARP'}`
+  if (from === 'computed') return `  ${node} should announce ${announced}\n`
+  const summary =
+    since === null
+      ? `${node} announces ${announced}`
+      : `${node} has announced ${announced} for ${age(Date.parse(since), Date.parse(at))}`
   const standIn = standsInFor ? `  traffic stays on ${standsInFor}: ${node} answers ARP for it while its speaker restarts\n` : ''
-  return `  ${[paint.good(said), describeTakeover(owner) ?? []].flat().join(', ')}\n${standIn}`
+  return `  ${[paint.good(summary), describeTakeover(owner) ?? []].flat().join(', ')}\n${standIn}`
 }
 
 function renderAnnouncement(part: AnnouncementPart, paint: Paint): string {
@@ -138,7 +142,7 @@ function renderAnnouncement(part: AnnouncementPart, paint: Paint): string {
 }
 
 function renderBgp({ sentTo, no: refusal, warning, advertisements, routes }: BgpPart, paint: Paint): string {
-  // With two senders the Service needs no further node, and the others are often left out on purpose.
+  // Once two nodes send the route, rows without a peer show no fix, because further nodes are often left out on purpose.
   const isRedundant = new Set(routes.flatMap(({ node, standing }) => (standing === 'Sent' ? node : []))).size > 1
   const rows = routes.map(({ node, peer, gateways, prefixes, standing, remedy }) => [
     node,

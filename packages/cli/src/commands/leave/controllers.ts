@@ -1,4 +1,7 @@
-/** Finds the controllers of all installations. Services and claims belong to no namespace of Clarion, so any of them may be in the way. */
+/**
+ * Finds the controllers of all installations in the cluster. Services and AddressClaims are not confined to one installation's
+ * namespace, so a controller in any namespace may need what `clarion leave` is about to remove.
+ */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { LEAD_TIMES, type LeaseView, leaseName } from '@clarion/core'
 import { listPrograms } from '@clarion/diagnosis'
@@ -8,14 +11,14 @@ import { CommandRefused } from '@clarion/program'
 
 export interface Controller {
   readonly namespace: string
-  /** The name of its Lease, which stands for its class. */
+  /** The name of the controller's Lease, which is derived from its load balancer class. */
   readonly lease: string
   readonly pod: string
 }
 
 export type Lease = Controller & LeaseView
 
-/** With `force`, Leases that cannot be read count as absent. */
+/** Lists Clarion's Leases in all namespaces. If they cannot be read, it refuses, or returns none with `force`. */
 export async function listLeases(client: ApiClient, force: boolean): Promise<readonly Lease[]> {
   const listed = await readObjects(client, '/apis/coordination.k8s.io/v1/leases')
   if ('failure' in listed && force) return []
@@ -31,16 +34,19 @@ export async function listLeases(client: ApiClient, force: boolean): Promise<rea
   })
 }
 
-/** A dead controller leaves its name in the Lease, so only a renewal proves that one leads. */
+/**
+ * Waits for one lease duration, and returns the controllers that have renewed or acquired a Lease meanwhile. The holder's name
+ * alone proves nothing, because a dead controller leaves it there.
+ */
 export async function findLeaders(client: ApiClient, leases: readonly Lease[]): Promise<readonly Controller[]> {
-  const held = leases.filter(({ holder }) => holder !== '')
-  if (held.length === 0) return []
-  await sleep(1_000 * Math.min(LEAD_TIMES.longest, Math.max(...held.map(({ seconds }) => seconds))))
-  const versions = new Set(held.map(({ version }) => version))
-  return (await listLeases(client, false)).filter(({ holder, version }) => holder !== '' && !versions.has(version))
+  const heldLeases = leases.filter(({ holder }) => holder !== '')
+  if (heldLeases.length === 0) return []
+  await sleep(1_000 * Math.min(LEAD_TIMES.longest, Math.max(...heldLeases.map(({ seconds }) => seconds))))
+  const oldVersions = new Set(heldLeases.map(({ version }) => version))
+  return (await listLeases(client, false)).filter(({ holder, version }) => holder !== '' && !oldVersions.has(version))
 }
 
-/** A controller that restarts holds no Lease, and will still need its claims. */
+/** Finds controllers by their pods. This covers a restarting one, which holds no Lease but will still need its AddressClaims. */
 export async function listControllerPods(client: ApiClient, force: boolean): Promise<readonly Controller[]> {
   const programs = await listPrograms(client)
   if (programs === undefined && !force)

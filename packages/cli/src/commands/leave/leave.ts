@@ -1,4 +1,7 @@
-/** Removes Clarion's changes from a cluster, except for the addresses: for a move to MetalLB, or to another load balancer. */
+/**
+ * `clarion leave` removes what Clarion has written to the cluster, before a change to another load balancer. Services keep their
+ * IPs.
+ */
 import { type ClaimView, leaseName, OUR_CONDITIONS, type Outcome } from '@clarion/core'
 import { type ClusterConnection, mapInBatches } from '@clarion/diagnosis'
 import { type ApiClient, cleanService, dropBgpStatuses, dropClaim, dropKeptConfig, leftBehind } from '@clarion/kube'
@@ -15,27 +18,27 @@ export interface LeaveOptions extends CommonOptions {
 export interface LeaveReport {
   readonly services: number
   readonly claims: number
-  /** These claims stay, because they may belong to another installation. */
+  /** The number of AddressClaims that stay, because they may belong to another installation. */
   readonly otherClaims: number
-  /** The failed removals; another `leave` does the rest. */
+  /** One message for each removal that failed. Repeating the command retries them. */
   readonly failures: readonly string[]
 }
 
 export async function leaveCluster(connection: ClusterConnection, options: LeaveOptions): Promise<LeaveReport> {
   const { client, facts, namespace } = connection
   if (client === undefined) throw new CommandRefused('In a folder, delete .clarion instead.')
-  const { lbClass, others } = await chooseInstallation(client, connection, options)
-  const { services, claims: unowned } = leftBehind(facts, lbClass)
-  // A claim in cool-down or from a backup has no Service that would tell its class.
+  const { lbClass, others: otherControllers } = await chooseInstallation(client, connection, options)
+  const { services, claims: candidateClaims } = leftBehind(facts, lbClass)
+  // A claim in cooldown or from a backup has no Service that shows its class. It is deleted only if no other installation exists.
   const keys = new Set(services.map(({ key }) => key))
   const isSurelyOurs = ({ holders }: ClaimView) => holders.some(({ service }) => keys.has(service))
-  const claims = others.length === 0 ? unowned : unowned.filter(isSurelyOurs)
-  const what = `the annotation for backups and the conditions ${OUR_CONDITIONS.join(' and ')} from ${services.length} Services, and ${claims.length} AddressClaims`
-  if (!options.yes) throw new CommandRefused(`This would remove ${what}. Addresses stay. Repeat the command with --yes.`)
+  const claims = otherControllers.length === 0 ? candidateClaims : candidateClaims.filter(isSurelyOurs)
+  const summary = `the annotation for backups and the conditions ${OUR_CONDITIONS.join(' and ')} from ${services.length} Services, and ${claims.length} AddressClaims`
+  if (!options.yes) throw new CommandRefused(`This would remove ${summary}. Addresses stay. Repeat the command with --yes.`)
   const removals = new Map<string, () => Promise<Outcome>>()
-  for (const view of services) removals.set(`Service ${view.key}`, () => cleanService(client, view))
+  for (const service of services) removals.set(`Service ${service.key}`, () => cleanService(client, service))
   for (const claim of claims) removals.set(`AddressClaim of ${claim.address}`, () => dropClaim(client, claim))
-  if (!others.some((other) => other.namespace === namespace)) {
+  if (!otherControllers.some((other) => other.namespace === namespace)) {
     removals.set('the kept configuration', () => dropKeptConfig(client, namespace))
     removals.set('the ServiceBGPStatus objects', () => dropBgpStatuses(client, namespace))
   }
@@ -54,31 +57,36 @@ async function chooseInstallation(
   { namespace, force, ...options }: LeaveOptions,
 ): Promise<{ readonly lbClass: string | undefined; readonly others: readonly Controller[] }> {
   const leases = await listLeases(client, force)
-  const views = [...facts.services.values()]
-  // When the pods are gone, the name of their Lease still tells the class.
-  const [only, second] = leases.filter((lease) => lease.namespace === namespace)
-  const byLease = second ? undefined : views.find((view) => leaseName(view.loadBalancerClass ?? '') === only?.lease)
+  const services = [...facts.services.values()]
+  // After an uninstall no pod shows the class. But if the namespace has a single Lease, its name matches the class of its
+  // Services.
+  const [firstLease, secondLease] = leases.filter((lease) => lease.namespace === namespace)
+  const serviceOfLease = secondLease
+    ? undefined
+    : services.find((service) => leaseName(service.loadBalancerClass ?? '') === firstLease?.lease)
   const isClassKnown = options.given.has('lbClass') || Boolean(installation?.programs.length)
-  const lbClass = isClassKnown ? options.lbClass : byLease?.loadBalancerClass
+  const lbClass = isClassKnown ? options.lbClass : serviceOfLease?.loadBalancerClass
   const ourLease = leaseName(lbClass ?? '')
   const isOther = (controller: Controller) => controller.namespace !== namespace || controller.lease !== ourLease
   const leaders = await findLeaders(client, force ? leases.filter(isOther) : leases)
-  const own = force ? undefined : leaders.find((leader) => !isOther(leader))
-  if (own)
+  const ownLeader = force ? undefined : leaders.find((leader) => !isOther(leader))
+  if (ownLeader)
     throw new CommandRefused(
-      `The controller ${own.pod} leads, and would write everything again. Scale it to 0 first, or add --force.`,
+      `The controller ${ownLeader.pod} leads, and would write everything again. Scale it to 0 first, or add --force.`,
     )
-  const others = [...leaders, ...(await listControllerPods(client, force))].filter(isOther)
-  const rival = others.find(({ lease }) => lease === ourLease)
+  const otherControllers = [...leaders, ...(await listControllerPods(client, force))].filter(isOther)
+  const rival = otherControllers.find(({ lease }) => lease === ourLease)
   if (rival)
     throw new CommandRefused(
       `The controller ${rival.pod} in the namespace ${rival.namespace} manages the Services ${lbClass ? `of the class ${lbClass}` : 'without a class'}, so nothing was removed. Check --namespace and --lb-class. If that installation is abandoned, scale its controller to 0.`,
     )
-  const isDeserted = (name: string) => !others.some(({ lease }) => lease === leaseName(name))
-  const withCondition = views.filter((view) => view.assignedCondition ?? view.announcedCondition)
-  const marked = new Set(withCondition.map((view) => view.loadBalancerClass ?? '').filter(isDeserted))
-  if (isClassKnown || byLease || marked.size === 0 || marked.has('')) return { lbClass, others }
-  const choices = Array.from(marked, (name) => toCommand(option('lb-class', name))).join(' or ')
+  // If the class is still unknown, "no class" is assumed, unless Clarion's leftover conditions are all on Services with a class.
+  const hasNoController = (name: string) => !otherControllers.some(({ lease }) => lease === leaseName(name))
+  const withCondition = services.filter((service) => service.assignedCondition ?? service.announcedCondition)
+  const abandonedClasses = new Set(withCondition.map((service) => service.loadBalancerClass ?? '').filter(hasNoController))
+  if (isClassKnown || serviceOfLease || abandonedClasses.size === 0 || abandonedClasses.has(''))
+    return { lbClass, others: otherControllers }
+  const choices = Array.from(abandonedClasses, (name) => toCommand(option('lb-class', name))).join(' or ')
   throw new CommandRefused(
     `Nothing in the namespace ${namespace} tells the class to clean. Add ${choices}, or --lb-class= for no class.`,
   )
@@ -87,6 +95,6 @@ async function chooseInstallation(
 export function renderLeave({ services, claims, otherClaims, failures }: LeaveReport): string {
   const others = otherClaims === 0 ? '' : `${otherClaims} AddressClaims stay, because they may belong to another installation.`
   const done = `Left: ${services} Services keep their addresses without Clarion’s conditions, ${claims} AddressClaims are deleted.\n${others}`
-  const mostly = 'Not everything could be removed. Repeat the command to remove the rest:\n'
-  return failures.length === 0 ? done : `${mostly}${failures.map((failure) => `  ${failure}\n`).join('')}`
+  const failureHeading = 'Not everything could be removed. Repeat the command to remove the rest:\n'
+  return failures.length === 0 ? done : `${failureHeading}${failures.map((failure) => `  ${failure}\n`).join('')}`
 }

@@ -1,4 +1,4 @@
-/** `clarion netbox`: reads the options, runs one pass, and prints its result. */
+/** `clarion netbox` reads its options, runs one sync with NetBox (a "pass"), and prints the result. */
 import { readFile } from 'node:fs/promises'
 import { connectClient } from '@clarion/diagnosis'
 import type { Conflict } from '@clarion/netbox'
@@ -17,10 +17,10 @@ export interface NetBoxOptions extends CommonOptions, Pick<PassOptions, 'dryRun'
 
 export async function runNetBox(pools: readonly string[], options: NetBoxOptions): Promise<PassResult> {
   if (options.cluster.at !== 'api') throw new CommandRefused('clarion netbox needs an API server, not a folder.')
-  const ask = netBoxClient(parseUrl(options), await readToken(options), sendOverHttp(await readAuthorities(options)))
+  const requestNetBox = netBoxClient(parseUrl(options), await readToken(options), sendOverHttp(await readCaCertificates(options)))
   const client = await connectClient(options)
   try {
-    return await runPass(await openPassCluster(client, options), ask, { ...options, pools, now: Date.now })
+    return await runPass(await openPassCluster(client, options), requestNetBox, { ...options, pools, now: Date.now })
   } finally {
     client.close()
   }
@@ -31,7 +31,7 @@ export function parseClusterId(text: string): string {
   throw new FlagRefused('must be the id in the descriptions of the old records, such as 1a2b3c4d in "clarion/1a2b3c4d: shop/web"')
 }
 
-/** The messages do not quote the URL, because it may contain a password. */
+/** Returns NetBox's base URL, without a trailing /api. Errors do not quote the URL, because it may contain a password. */
 function parseUrl({ url: text, allowHttp }: NetBoxOptions): URL {
   const url = URL.parse(text.trim())
   if (url === null || !['https:', 'http:'].includes(url.protocol) || url.href !== url.origin + url.pathname)
@@ -43,7 +43,7 @@ function parseUrl({ url: text, allowHttp }: NetBoxOptions): URL {
 }
 
 async function readToken({ tokenFile }: NetBoxOptions): Promise<string> {
-  const text = tokenFile === undefined ? (process.env.NETBOX_TOKEN ?? '') : await readText('--token-file', tokenFile)
+  const text = tokenFile === undefined ? (process.env.NETBOX_TOKEN ?? '') : await readOptionFile('--token-file', tokenFile)
   // NetBox shows a new token as part of a header, and people copy it with its keyword.
   const token = text.trim().replace(/^(Bearer|Token) +/, '')
   if (token === '') throw new CommandRefused('The token of NetBox is missing or empty. Use --token-file, or set NETBOX_TOKEN.')
@@ -51,14 +51,14 @@ async function readToken({ tokenFile }: NetBoxOptions): Promise<string> {
   return token
 }
 
-async function readAuthorities({ caFile }: NetBoxOptions): Promise<string | undefined> {
-  const pem = caFile === undefined ? undefined : await readText('--ca-file', caFile)
+async function readCaCertificates({ caFile }: NetBoxOptions): Promise<string | undefined> {
+  const pem = caFile === undefined ? undefined : await readOptionFile('--ca-file', caFile)
   if (pem?.includes('-----BEGIN CERTIFICATE-----') === false) throw new CommandRefused(`${caFile} has no certificate in PEM.`)
   return pem
 }
 
-/** The message names the option and not the path, because a user may have given the token itself. */
-async function readText(option: string, path: string): Promise<string> {
+/** An error names the option instead of the path, because a user may have passed the token itself as the path. */
+async function readOptionFile(option: string, path: string): Promise<string> {
   return readFile(path).then(decodeText, (error: NodeJS.ErrnoException) => {
     throw new CommandRefused(`The file of ${option} cannot be read: ${error.code}.`)
   })

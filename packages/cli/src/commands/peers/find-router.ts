@@ -16,14 +16,14 @@ import { BGP_KINDS } from '@clarion/kinds'
 import { CommandRefused } from '@clarion/program'
 import type { Router, RouterSession } from './router-config.ts'
 
-/** Collects the sessions and prefixes of a router. `names` are the BGPPeers of that router; without names, all peers are. */
+/** Collects the sessions and prefixes of one router. `names` are its BGPPeers, and an empty list means all of them. */
 export function findRouter({ facts, unread }: ClusterConnection, names: readonly string[]): Router {
   const [missing] = [...BGP_KINDS, 'Node'].flatMap((kind) => unread.get(kind) ?? [])
   if (missing !== undefined) throw new CommandRefused(`The ${missing.unread} objects cannot be listed: ${missing.message}.`)
-  const read = readConfig(facts.config, { nodes: facts.nodes })
-  const [fault] = 'faults' in read ? read.faults : read.bgpFaults.map(nameNodes)
-  if ('faults' in read || fault !== undefined) throw new CommandRefused(`The configuration is refused: ${fault?.message}.`)
-  const { pools, bgp } = read.config
+  const result = readConfig(facts.config, { nodes: facts.nodes })
+  const [fault] = 'faults' in result ? result.faults : result.bgpFaults.map(nameNodes)
+  if ('faults' in result || fault !== undefined) throw new CommandRefused(`The configuration is refused: ${fault?.message}.`)
+  const { pools, bgp } = result.config
   if (bgp === undefined || bgp.peers.length === 0) throw new CommandRefused('There is no BGPPeer.')
   refuseUnknownPeers(
     names,
@@ -38,7 +38,7 @@ export function findRouter({ facts, unread }: ClusterConnection, names: readonly
   }
 }
 
-/** One router may have an address of each family. */
+/** Refuses peers that have two addresses of one family. One IPv4 and one IPv6 address may belong to the same router. */
 function refuseSeveralRouters(peers: readonly BgpPeerView[]): void {
   const addresses = new Set(peers.flatMap(({ at }) => ('address' in at ? at.address : [])))
   if (addresses.size === new Set([...addresses].map(familyOf)).size) return
@@ -47,26 +47,30 @@ function refuseSeveralRouters(peers: readonly BgpPeerView[]): void {
   )
 }
 
-/** The aggregate of an address at the edge of a range can be wider than that part of the range. */
+/**
+ * Lists the CIDRs of the advertised pools. A CIDR at the edge of a range can be narrower than the aggregated route, which the
+ * router must accept too, so each CIDR is widened to the aggregation length.
+ */
 function listPrefixes(pools: readonly PoolView[], advertisements: BgpConfig['advertisements']): readonly Cidr[] {
-  const prefixes = advertisements.flatMap(({ pools: covered, aggregationLength: ipv4, aggregationLengthV6: ipv6 }) =>
+  const prefixes = advertisements.flatMap(({ pools: poolNames, aggregationLength: ipv4, aggregationLengthV6: ipv6 }) =>
     pools
-      .flatMap(({ name, cidrs }) => (covered.has(name) ? cidrs : []))
+      .flatMap(({ name, cidrs }) => (poolNames.has(name) ? cidrs : []))
       .map(({ family, first, length }) => cidrOf(family, first, Math.min(length, { ipv4, ipv6 }[family]))),
   )
   return [...new Map(prefixes.map((prefix) => [cidrText(prefix), prefix])).values()]
 }
 
 function findSession(peer: BgpPeerView, bgp: BgpConfig, { nodes, sessions }: ClusterFacts): RouterSession {
-  const selected = [...nodes.values()]
+  const selectedNodes = [...nodes.values()]
     .filter((node) => peersOn(bgp, node).includes(peer))
     .sort((a, b) => a.name.localeCompare(b.name))
   return {
     peer,
     bfd: bgp.bfdProfiles.find(({ name }) => name === peer.bfdProfile),
-    nodes: selected.map((node) => {
+    nodes: selectedNodes.map((node) => {
       const [gateway = ''] = sessions?.get(node.name)?.find((report) => report.peer === peer.name)?.gateways ?? []
       const family = familyOfPeer(peer)
+      // An unnumbered peer has no family, and a link-local gateway has a zone, as in fe80::1%eth0.
       if (family === undefined || gateway.includes('%')) return { name: node.name, address: undefined, isLinkLocal: true }
       const router = 'address' in peer.at ? peer.at.address : parseIp(gateway)
       return { name: node.name, address: nearestAddress(node, family, router) }
@@ -74,10 +78,13 @@ function findSession(peer: BgpPeerView, bgp: BgpConfig, { nodes, sessions }: Clu
   }
 }
 
-/** The node most likely dials from the address that shares the longest prefix with the router's. If that is unknown, it is the first. */
+/**
+ * Guesses the node's source address for the session: the one that shares the longest prefix with the router's. If the router's
+ * address is unknown, it takes the node's first one.
+ */
 function nearestAddress({ networks = [] }: NodeView, family: Family, router: Ip | undefined): Ip | undefined {
   const distance = ({ first }: Cidr) => (router === undefined ? 0n : first ^ ipToInt(router))
-  const own = networks.filter((network) => network.family === family && network.length === BITS[family])
-  const [nearest] = own.sort((a, b) => Number(distance(a) - distance(b)))
+  const nodeAddresses = networks.filter((network) => network.family === family && network.length === BITS[family])
+  const [nearest] = nodeAddresses.sort((a, b) => Number(distance(a) - distance(b)))
   return nearest && ipFromInt(nearest.first, nearest.family)
 }

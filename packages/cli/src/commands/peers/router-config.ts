@@ -1,4 +1,4 @@
-/** The router's side of the sessions, for FRR and BIRD 2: neighbours, a filter for the pools, multipath and BFD. */
+/** Generates the router's side of the BGP sessions, for FRR or BIRD 2: neighbours, a filter for the pools, multipath and BFD. */
 import { crc32 } from 'node:zlib'
 import { type BfdProfileView, type BgpPeerView, familyOfPeer } from '@clarion/core'
 import { BITS, type Cidr, cidrText, type Family, type Ip } from '@clarion/inet'
@@ -12,7 +12,10 @@ export interface Router {
 export interface RouterSession {
   readonly peer: BgpPeerView
   readonly bfd: BfdProfileView | undefined
-  /** The nodes that the peer selects, each with its address of the peer's family. The cluster knows no link-local addresses. */
+  /**
+   * The nodes that the peer selects, each with its address of the peer's family. With `isLinkLocal` the address is undefined,
+   * because Node objects do not list link-local addresses.
+   */
   readonly nodes: readonly { readonly name: string; readonly address: Ip | undefined; readonly isLinkLocal?: boolean }[]
 }
 
@@ -33,16 +36,19 @@ export function routerConfig(kind: 'frr' | 'bird', router: Router): string {
 
 const when = (condition: unknown, ...lines: readonly string[]): readonly string[] => (condition ? lines : [])
 
-/** Names come from the cluster or from files, and must not become statements. Both routers limit their length. */
-function symbol(...names: readonly string[]): string {
-  const whole = names.join('_').replaceAll(/\W/g, '_')
-  return whole.length < 60 ? whole : `${whole.slice(0, 50)}_${crc32(whole).toString(16)}`
+/**
+ * Joins names into an identifier. Special characters are replaced, so that a name from the cluster cannot inject a statement. A
+ * long identifier is cut and gets a checksum, because both routers limit its length.
+ */
+function identifier(...names: readonly string[]): string {
+  const joined = names.join('_').replaceAll(/\W/g, '_')
+  return joined.length < 60 ? joined : `${joined.slice(0, 50)}_${crc32(joined).toString(16)}`
 }
 
 const nodeAs = (peer: BgpPeerView) => peer.localASN ?? peer.myASN
 const routerAs = (peer: BgpPeerView) =>
   peer.peerASN === 'internal' ? nodeAs(peer) : peer.peerASN === 'external' ? '<router-as>' : peer.peerASN
-/** An internal peer may be in any subnet, and must not have ebgpMultiHop. */
+/** An iBGP peer with an address counts as multihop too: it may be in any subnet, but is not allowed to set ebgpMultiHop. */
 const isMultihop = (peer: BgpPeerView) => peer.ebgpMultiHop || ('address' in peer.at && routerAs(peer) === nodeAs(peer))
 const hasPassword = (peer: BgpPeerView) => Boolean(peer.password || peer.passwordSecret)
 const transportOf = (peer: BgpPeerView): Family => familyOfPeer(peer) ?? 'ipv6'
@@ -52,11 +58,11 @@ const usedFamilies = ({ sessions }: Router) =>
   FAMILIES.filter((family) => sessions.some(({ peer }) => familiesOf(peer).includes(family)))
 const addressOf = (peer: BgpPeerView, node: RouterSession['nodes'][number]) =>
   node.isLinkLocal
-    ? `<link-local-address-of-${symbol(node.name)}>`
-    : (peer.sourceAddress ?? node.address ?? `<address-of-${symbol(node.name)}>`)
-const portOf = (node: RouterSession['nodes'][number]) => `<interface-to-${symbol(node.name)}>`
+    ? `<link-local-address-of-${identifier(node.name)}>`
+    : (peer.sourceAddress ?? node.address ?? `<address-of-${identifier(node.name)}>`)
+const interfaceTo = (node: RouterSession['nodes'][number]) => `<interface-to-${identifier(node.name)}>`
 
-/** The router receives at the interval at which the nodes transmit. */
+/** Mirrors the nodes' BFD profile: the router receives at the interval at which they transmit. Intervals are in milliseconds. */
 const bfdTimes = (bfd: BfdProfileView) => ({
   rx: bfd.transmitInterval ?? 300,
   tx: bfd.receiveInterval ?? 300,
@@ -91,7 +97,7 @@ function frrConfig(router: Router): readonly string[] {
 function frrProfile(bfd: BfdProfileView): readonly string[] {
   const { rx, tx, multiplier } = bfdTimes(bfd)
   return [
-    ` profile ${symbol('clarion', bfd.name)}`,
+    ` profile ${identifier('clarion', bfd.name)}`,
     `  receive-interval ${rx}`,
     `  transmit-interval ${tx}`,
     `  detect-multiplier ${multiplier}`,
@@ -100,16 +106,18 @@ function frrProfile(bfd: BfdProfileView): readonly string[] {
 }
 
 /**
- * FRR merges this text into its running configuration, so the filter may only add to what is there. A rule with a number would replace the
- * rule of another pool, whereas FRR appends one without a number. A list that does not exist matches nothing.
+ * Generates the prefix list and the route map that accept the pools. FRR merges this text into its running configuration, so it
+ * may only add to what is there. The list's rules have no sequence numbers, because those would replace the rules of another
+ * pool. Without prefixes there is no list, and the route map then matches nothing.
  *
- * Clarion 0.12 and earlier printed entry 10 with the list `clarion`, which can begin with `deny any`. So this entry has a list of its own.
+ * The route map's entry is 20 and has its own list, because Clarion 0.12 and earlier printed entry 10 with the list `clarion`,
+ * which can begin with `deny any`.
  */
 function frrFilter(family: Family, prefixes: readonly Cidr[]): readonly string[] {
   const ip = family === 'ipv4' ? 'ip' : 'ipv6'
-  const own = prefixes.filter((cidr) => cidr.family === family)
+  const ofFamily = prefixes.filter((cidr) => cidr.family === family)
   return [
-    ...own.map((cidr) => `${ip} prefix-list clarion-pools permit ${cidrText(cidr)} le ${BITS[family]}`),
+    ...ofFamily.map((cidr) => `${ip} prefix-list clarion-pools permit ${cidrText(cidr)} le ${BITS[family]}`),
     `route-map clarion-${family} permit 20`,
     ` match ${ip} address prefix-list clarion-pools`,
     'exit',
@@ -117,23 +125,23 @@ function frrFilter(family: Family, prefixes: readonly Cidr[]): readonly string[]
 }
 
 function frrNeighbors({ peer, bfd, nodes }: RouterSession): readonly string[] {
-  const group = symbol('clarion', peer.name)
+  const group = identifier('clarion', peer.name)
   const settings = [
     'peer-group',
     `remote-as ${nodeAs(peer)}`,
     'passive',
     ...when(hasPassword(peer), 'password <password>'),
     ...when(peer.ebgpMultiHop, 'ebgp-multihop'),
-    // A passive BFD session of the speaker knows the router only by this address.
+    // The router must send from this address, because a speaker's passive BFD session recognizes it by no other.
     ...('address' in peer.at ? [`update-source ${peer.at.address}`] : []),
     ...when(hasExtendedNextHop(peer), 'capability extended-nexthop'),
-    ...(bfd === undefined ? [] : ['bfd', `bfd profile ${symbol('clarion', bfd.name)}`]),
+    ...(bfd === undefined ? [] : ['bfd', `bfd profile ${identifier('clarion', bfd.name)}`]),
   ]
   // FRR learns a link-local address from router advertisements, which only an unnumbered speaker sends.
   const members = nodes.flatMap((node) => {
-    if ('interface' in peer.at) return `${portOf(node)} interface peer-group ${group}`
+    if ('interface' in peer.at) return `${interfaceTo(node)} interface peer-group ${group}`
     const address = addressOf(peer, node)
-    return [`${address} peer-group ${group}`, ...when(node.isLinkLocal, `${address} interface ${portOf(node)}`)]
+    return [`${address} peer-group ${group}`, ...when(node.isLinkLocal, `${address} interface ${interfaceTo(node)}`)]
   })
   return [...settings.map((setting) => ` neighbor ${group} ${setting}`), ...members.map((member) => ` neighbor ${member}`)]
 }
@@ -143,7 +151,7 @@ function frrFamily(family: Family, sessions: readonly RouterSession[]): readonly
   const settings = ['activate', `route-map clarion-${family} in`, 'route-map clarion-out out']
   return [
     ` address-family ${family} unicast`,
-    ...peers.flatMap(({ name }) => settings.map((setting) => `  neighbor ${symbol('clarion', name)} ${setting}`)),
+    ...peers.flatMap(({ name }) => settings.map((setting) => `  neighbor ${identifier('clarion', name)} ${setting}`)),
     '  maximum-paths 64',
     ...when(
       peers.some((peer) => routerAs(peer) === nodeAs(peer)),
@@ -173,7 +181,7 @@ function birdConfig(router: Router): readonly string[] {
   ]
 }
 
-/** All of BIRD's symbols share one scope, and those of peers begin with `clarion_`. */
+/** BIRD's symbols share one scope. The prefix `from_` avoids a collision with those of peers, which begin with `clarion_`. */
 const birdFilterName = (family: Family): string => `from_clarion_${family}`
 
 function birdFilter(family: Family, prefixes: readonly Cidr[]): readonly string[] {
@@ -205,14 +213,14 @@ function birdTemplate({ peer, bfd }: RouterSession): readonly string[] {
       : []),
     ...familiesOf(peer).map((family) => `${family} { import filter ${birdFilterName(family)}; export none;${nextHop(family)} };`),
   ]
-  return [`template bgp ${symbol('clarion', peer.name)} {`, ...settings.map((setting) => `  ${setting}`), '}']
+  return [`template bgp ${identifier('clarion', peer.name)} {`, ...settings.map((setting) => `  ${setting}`), '}']
 }
 
 function birdNeighbors({ peer, nodes }: RouterSession): readonly string[] {
   return nodes.flatMap((node) => {
-    const head = `protocol bgp ${symbol('clarion', peer.name, node.name)} from ${symbol('clarion', peer.name)}`
+    const head = `protocol bgp ${identifier('clarion', peer.name, node.name)} from ${identifier('clarion', peer.name)}`
     if (!node.isLinkLocal) return [`${head} { neighbor ${addressOf(peer, node)} as ${nodeAs(peer)}; }`]
-    const link = `interface "${portOf(node)}"`
+    const link = `interface "${interfaceTo(node)}"`
     return [
       ...when('interface' in peer.at, `protocol radv { ${link} { default lifetime 0; prefix ::/0 { skip; }; }; }`),
       `${head} { neighbor ${addressOf(peer, node)} as ${nodeAs(peer)}; ${link}; }`,

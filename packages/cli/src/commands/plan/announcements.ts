@@ -1,4 +1,4 @@
-/** The announcement of each Service before and after a change, and warnings about pools that lose one of two protocols. */
+/** Computes how each Service is announced before and after a change, and warns of pools that lose either layer 2 or BGP. */
 
 import type { ClusterFacts } from '@clarion/cluster'
 import { type ConfigObjects, type Configuration, NO_BGP, poolOfAll, readConfig, type ServiceKey } from '@clarion/core'
@@ -8,7 +8,7 @@ import { BGP_KINDS } from '@clarion/kinds'
 import type { ComparisonOptions } from './comparison-options.ts'
 import { type Announced, electorOn, type InForce } from './elector.ts'
 
-/** Undefined: the Service is new, or the configuration in force is not known. */
+/** A Service's announcement before and after the change. A side is undefined if it lacks the Service or a valid configuration. */
 export type AnnouncedPair = readonly [was: Announced | undefined, will: Announced | undefined]
 
 const BGP_REFUSED: Reason = {
@@ -18,48 +18,53 @@ const BGP_REFUSED: Reason = {
 }
 
 /**
- * MetalLB announces by the same rules as Clarion. While BGP objects have faults, running speakers of both keep their last valid ones, but
- * the speakers that replace MetalLB's have none.
+ * Computes both announcements of each Service. This also works for a migration, because MetalLB announces by the same rules. If
+ * the BGP objects are invalid, running speakers keep their last valid ones, but the new speakers of a migration have none.
  */
 export function compareAnnouncements(
   before: ClusterFacts | undefined,
   after: ClusterFacts,
   options: ComparisonOptions,
 ): ReadonlyMap<ServiceKey, AnnouncedPair> {
-  const isMove = options.folder === null
-  const now = before && readInForce(before, options, () => readWithoutPeers(before.config))
-  const then = readInForce(after, options, () => (isMove ? undefined : now))
-  const was = before && now && electorOn(isMove ? after : before, now, options)
-  const will = then && electorOn(after, then, options)
+  const isMigration = options.folder === null
+  const configBefore = before && readInForce(before, options, () => readWithoutPeers(before.config))
+  const configAfter = readInForce(after, options, () => (isMigration ? undefined : configBefore))
+  const electBefore = before && configBefore && electorOn(isMigration ? after : before, configBefore, options)
+  const electAfter = configAfter && electorOn(after, configAfter, options)
   return new Map(
     [...after.services.keys()].map((key): [ServiceKey, AnnouncedPair] => {
-      const [from, to] = [before?.services.has(key) ? was?.(key) : undefined, will?.(key)]
-      return [key, [from, isMove && from?.routed && to?.no ? { ...to, no: BGP_REFUSED } : to]]
+      const [from, to] = [before?.services.has(key) ? electBefore?.(key) : undefined, electAfter?.(key)]
+      return [key, [from, isMigration && from?.routed && to?.no ? { ...to, no: BGP_REFUSED } : to]]
     }),
   )
 }
 
-/** `lastValid` gives the BGP part where that of the facts has faults. */
+/** Returns the configuration that the speakers would use. If the BGP objects are invalid, the BGP part comes from `lastValid`. */
 function readInForce(facts: ClusterFacts, options: ComparisonOptions, lastValid: () => InForce | undefined): InForce | undefined {
-  const read = readConfig(facts.config, { nodes: facts.nodes })
-  if ('faults' in read) return undefined
-  if (options.isBgpOff) return { config: { ...read.config, bgp: NO_BGP }, knowsPeers: true }
+  const result = readConfig(facts.config, { nodes: facts.nodes })
+  if ('faults' in result) return undefined
+  if (options.isBgpOff) return { config: { ...result.config, bgp: NO_BGP }, knowsPeers: true }
   if (BGP_KINDS.some((kind) => options.unread.has(kind))) return readWithoutPeers(facts.config)
-  const last = read.bgpFaults.length === 0 ? undefined : lastValid()
-  const mixed = last && readConfig(facts.config, { nodes: facts.nodes, before: last.config })
-  return mixed && 'config' in mixed ? { ...last, config: mixed.config } : { config: read.config, knowsPeers: true }
+  const fallback = result.bgpFaults.length === 0 ? undefined : lastValid()
+  const withOldBgp = fallback && readConfig(facts.config, { nodes: facts.nodes, before: fallback.config })
+  return withOldBgp && 'config' in withOldBgp
+    ? { ...fallback, config: withOldBgp.config }
+    : { config: result.config, knowsPeers: true }
 }
 
-/** Keeps only which pools and Services the BGPAdvertisements cover. */
+/**
+ * Approximates the configuration when the BGP objects are unreadable or invalid. It keeps only which pools and Services the
+ * BGPAdvertisements cover.
+ */
 function readWithoutPeers(objects: ConfigObjects): InForce | undefined {
-  const plain = { peers: [], communities: [], localPref: 0, aggregationLength: BITS.ipv4, aggregationLengthV6: BITS.ipv6 }
+  const neutralFields = { peers: [], communities: [], localPref: 0, aggregationLength: BITS.ipv4, aggregationLengthV6: BITS.ipv6 }
   const advertisements = (objects.bgp?.advertisements ?? []).map(({ name, labels, spec }) => ({
     name,
     labels,
-    spec: { ...spec, ...plain },
+    spec: { ...spec, ...neutralFields },
   }))
-  const read = readConfig({ ...objects, bgp: { advertisements, peers: [], bfdProfiles: [], communities: [] } })
-  return 'faults' in read ? undefined : { config: read.config, knowsPeers: false }
+  const result = readConfig({ ...objects, bgp: { advertisements, peers: [], bfdProfiles: [], communities: [] } })
+  return 'faults' in result ? undefined : { config: result.config, knowsPeers: false }
 }
 
 const LOSES_ROUTES =
@@ -67,7 +72,7 @@ const LOSES_ROUTES =
 const LOSES_LAN =
   'is announced only by BGP afterwards, and lies in a network of the nodes: clients in that network do not ask a router'
 
-/** These Services are still announced, but probably not by the protocol that their clients depend on. */
+/** Warns of pools whose Services are still announced, but probably no longer by the protocol that their clients depend on. */
 export function warnOfLostProtocols(
   pairs: ReadonlyMap<ServiceKey, AnnouncedPair>,
   after: ClusterFacts,
@@ -75,18 +80,18 @@ export function warnOfLostProtocols(
 ): readonly string[] {
   const lans = guessLans(after)
   const warnings = new Set<string>()
-  for (const view of after.services.values()) {
-    const [was, will] = pairs.get(view.key) ?? []
+  for (const service of after.services.values()) {
+    const [was, will] = pairs.get(service.key) ?? []
     if (was === undefined || will?.no !== null) continue
-    const has = (onLan: boolean) => view.ips.some((ip) => lans.some((lan) => cidrContains(lan, ip)) === onLan)
-    const warn = (what: string) => warnings.add(`IPAddressPool/${poolOfAll(view, pools)?.name} ${what}`)
-    if (was.routed && !will.routed && has(false)) warn(LOSES_ROUTES)
-    if (was.node !== null && will.node === null && will.routed && has(true)) warn(LOSES_LAN)
+    const hasIp = (onLan: boolean) => service.ips.some((ip) => lans.some((lan) => cidrContains(lan, ip)) === onLan)
+    const warn = (what: string) => warnings.add(`IPAddressPool/${poolOfAll(service, pools)?.name} ${what}`)
+    if (was.routed && !will.routed && hasIp(false)) warn(LOSES_ROUTES)
+    if (was.node !== null && will.node === null && will.routed && hasIp(true)) warn(LOSES_LAN)
   }
   return [...warnings]
 }
 
-/** Node objects have addresses without lengths. */
+/** The assumed prefix lengths of a node's LAN, because Node objects list addresses without them. */
 const USUAL_LAN_BITS = { ipv4: 24, ipv6: 64 }
 
 function guessLans({ nodes }: ClusterFacts): readonly Cidr[] {

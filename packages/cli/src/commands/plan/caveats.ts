@@ -21,32 +21,34 @@ export function uncheckedIn({ installation, facts, unread }: ClusterConnection):
 }
 
 export function uncheckedServices(after: ClusterFacts, { changes }: PlanReport, lbClass: string | undefined): readonly string[] {
-  const others = [...after.services.values()].filter((view) => view.isLoadBalancer && !isOurs(view, lbClass))
-  const byClass = [...Map.groupBy(others, ({ loadBalancerClass }) => loadBalancerClass)].map(
-    ([name = "''", views]) =>
-      `Services of another class (${someOf(views.map(({ key }) => key))}); --lb-class ${name} checks them`,
+  const foreignServices = [...after.services.values()].filter((service) => service.isLoadBalancer && !isOurs(service, lbClass))
+  const classNotes = [...Map.groupBy(foreignServices, ({ loadBalancerClass }) => loadBalancerClass)].map(
+    ([name = "''", services]) =>
+      `Services of another class (${someOf(services.map(({ key }) => key))}); --lb-class ${name} checks them`,
   )
-  const assigns = changes.some(({ change }) => change === 'Given' || change === 'Moved')
-  const rotating = after.config.pools.filter(({ annotations }) => annotations?.['clarion.dev/order'] === 'least-recently-used')
-  const byPool = rotating.map(
+  const assignsAddresses = changes.some(({ change }) => change === 'Given' || change === 'Moved')
+  const lruPools = after.config.pools.filter(({ annotations }) => annotations?.['clarion.dev/order'] === 'least-recently-used')
+  const poolNotes = lruPools.map(
     ({ name }) => `which free address pool ${name} gives next, because only the controller remembers that`,
   )
-  const byBgp = after.config.bgp?.peers.length
+  const bgpNotes = after.config.bgp?.peers.length
     ? ['whether the BGP sessions come up, and whether the routers accept the routes']
     : []
-  return [...byClass, ...byBgp, ...(assigns ? byPool : [])]
+  return [...classNotes, ...bgpNotes, ...(assignsAddresses ? poolNotes : [])]
 }
 
 export function warnOfBlindSpots({ unread }: ClusterConnection): readonly string[] {
-  const blind = [...unread.keys()].filter((kind) => kind === 'Node' || kind === 'EndpointSlice')
+  const unreadKinds = [...unread.keys()].filter((kind) => kind === 'Node' || kind === 'EndpointSlice')
   const bgp = unread.get('BGPAdvertisement')
   return [
-    ...(blind.length > 0 ? [`the announcing nodes are not known: ${blind.join(' and ')} objects may not be listed`] : []),
+    ...(unreadKinds.length > 0
+      ? [`the announcing nodes are not known: ${unreadKinds.join(' and ')} objects may not be listed`]
+      : []),
     ...(bgp === undefined ? [] : [`what only BGP announces is not known: ${bgp.message}`]),
   ]
 }
 
-/** `assumed` is the namespace of the objects that name none. */
+/** Warns of configuration outside Clarion's namespace. `assumed` is the namespace given to objects without metadata.namespace. */
 export function warnOfOtherNamespaces(faults: ClusterFacts['faults'], assumed = 'default'): readonly string[] {
   return [...new Set(faults.flatMap(({ foundIn }) => foundIn ?? []))].map((namespace) =>
     namespace === assumed
@@ -55,7 +57,10 @@ export function warnOfOtherNamespaces(faults: ClusterFacts['faults'], assumed = 
   )
 }
 
-/** The webhook compares each pool with those that exist at that moment, and kubectl applies manifests in their order. */
+/**
+ * Warns of pools that are valid in the end, but that the webhook would refuse on the way. kubectl applies the manifests in order,
+ * and the webhook compares each pool with those that exist at that moment.
+ */
 export function warnOfPoolOrder(objects: readonly unknown[], before: ConfigObjects, after: ConfigObjects): readonly string[] {
   const names = objects
     .filter((object) => textAt(object, 'kind') === 'IPAddressPool')

@@ -1,4 +1,7 @@
-/** The cluster before and after, decided by the same rules, Service by Service. */
+/**
+ * Predicts the cluster after a change, and compares each Service with its present state. A fault or a release hold is called
+ * "standing" if the cluster has it already, so that the change is not to blame.
+ */
 
 import { isDeepStrictEqual } from 'node:util'
 import type { ClusterFacts } from '@clarion/cluster'
@@ -25,58 +28,68 @@ import { findWidenings, warnOfWidenings } from './widenings.ts'
 const MAY_BE_HELD =
   'if the edits take effect in another order, the controller holds them back until you confirm a mass release: apply them in steps, and plan each step'
 
-/** `before` undefined: the folder alone, with everything new. */
+/** Builds the report of a plan. If `before` is undefined, as with --offline, every Service counts as new. */
 export function compareClusters(before: ClusterFacts | undefined, after: ClusterFacts, options: ComparisonOptions): PlanReport {
   const { cluster, namespace, folder, lbClass, unread, now = Date.now() } = options
-  const read = readConfig(checkableConfig(after.config, unread), after)
+  const configResult = readConfig(checkableConfig(after.config, unread), after)
   const faults = after.faults.map(({ where, message }) => `${where}: ${message}`)
-  const [bgpFaults, standing] = bgpFaultsOf(before, read.bgpFaults, options)
-  const about = { cluster, folder, faults, judged: true, bgpFaults, warnings: standing, unchecked: [] }
-  if ('faults' in read) {
-    const unknown = { judged: false, changes: [], unchanged: 0, hold: null, afterConfirmation: [], dependsOnOrder: [] }
-    return { ...about, faults: [...messagesOf(read.faults), ...faults], ...unknown }
+  const [bgpFaults, standingFaults] = splitBgpFaults(before, configResult.bgpFaults, options)
+  const baseReport = { cluster, folder, faults, judged: true, bgpFaults, warnings: standingFaults, unchecked: [] }
+  if ('faults' in configResult) {
+    const noPrediction = { judged: false, changes: [], unchanged: 0, hold: null, afterConfirmation: [], dependsOnOrder: [] }
+    return { ...baseReport, faults: [...messagesOf(configResult.faults), ...faults], ...noPrediction }
   }
   const scene = { before: before ?? after, after, lbClass, now }
-  const then = predict(scene, options.maxOrders)
-  // No edit has taken pools away, so the namespace is probably wrong: a confirmation would release every address.
-  const lacksPools = read.config.pools.length === 0 && (before ?? after).config.pools.length === 0
-  const said = then.releaseHold === undefined || lacksPools ? null : releaseHoldMessage(then.releaseHold)
-  const isStanding = said !== null && isStandingReleaseHold(then, scene)
-  const releaseHold = isStanding ? null : said
+  const prediction = predict(scene, options.maxOrders)
+  // If there are no pools before or after, --namespace is probably wrong. No hold is reported then, because confirming it would
+  // release every address.
+  const lacksPools = configResult.config.pools.length === 0 && (before ?? after).config.pools.length === 0
+  const holdMessage = prediction.releaseHold === undefined || lacksPools ? null : releaseHoldMessage(prediction.releaseHold)
+  const isStanding = holdMessage !== null && isStandingReleaseHold(prediction, scene)
+  const releaseHold = isStanding ? null : holdMessage
   const context = { namespace, nodes: after.nodes }
-  const { facts, announcements, widenings, changes: found, ...counts } = compareServices(before, after, then, options)
+  const {
+    facts: predictedFacts,
+    announcements,
+    widenings,
+    changes: allChanges,
+    ...counts
+  } = compareServices(before, after, prediction, options)
   const noPools = reasonOf({ why: 'NoPools' }, context)
-  const caused = found.filter(({ change }) => !isStanding || change !== 'Held')
-  const changes = caused.map((change) => (lacksPools && change.change === 'Held' ? { ...change, no: noPools } : change))
-  const unchanged = counts.unchanged + found.length - changes.length
+  const causedChanges = allChanges.filter(({ change }) => !isStanding || change !== 'Held')
+  const changes = causedChanges.map((change) => (lacksPools && change.change === 'Held' ? { ...change, no: noPools } : change))
+  const unchanged = counts.unchanged + allChanges.length - changes.length
   const afterConfirmation =
-    releaseHold !== null && then.confirmed ? compareServices(before, after, then.confirmed, options).changes : []
-  const dependsOnOrder = orderDependences(then, after)
+    releaseHold !== null && prediction.confirmed ? compareServices(before, after, prediction.confirmed, options).changes : []
+  const dependsOnOrder = orderDependences(prediction, after)
   const warnings = [
-    ...messagesOf(readConfig(checkableConfig(after.config, unread), facts).warnings), // Some depend on the predicted addresses.
-    ...standing,
-    ...(isStanding ? [`in the cluster: ${said}`] : []),
-    ...warnOfUnmetRequests(before, after, then, context),
-    ...then.unmatched.map(({ object, message }) => `${object}: ${message}`),
-    ...warnOfExclusions(before, facts),
-    ...warnOfLostProtocols(announcements, facts, read.config),
+    ...messagesOf(readConfig(checkableConfig(after.config, unread), predictedFacts).warnings), // Some depend on the predicted addresses.
+    ...standingFaults,
+    ...(isStanding ? [`in the cluster: ${holdMessage}`] : []),
+    ...warnOfUnmetRequests(before, after, prediction, context),
+    ...prediction.unmatched.map(({ object, message }) => `${object}: ${message}`),
+    ...warnOfExclusions(before, predictedFacts),
+    ...warnOfLostProtocols(announcements, predictedFacts, configResult.config),
     ...warnOfWidenings(widenings),
     ...dependsOnOrder.filter(({ worse }) => worse).map(orderWarning),
-    ...(then.mayBeHeld ? [MAY_BE_HELD] : []),
+    ...(prediction.mayBeHeld ? [MAY_BE_HELD] : []),
   ]
   return {
-    ...about,
+    ...baseReport,
     warnings,
     changes,
     unchanged,
     hold: releaseHold,
-    ...(then.mayBeHeld && { mayBeHeld: true }),
+    ...(prediction.mayBeHeld && { mayBeHeld: true }),
     afterConfirmation,
     dependsOnOrder,
   }
 }
 
-/** Whether the edit changes only Services, and has no part in the hold. One team's hold must not stop the pipelines of the others. */
+/**
+ * Whether the release hold exists already, and the edit changes only Services that are not part of it. Such a hold is only a
+ * warning, so that one team's hold does not fail the pipelines of the others.
+ */
 function isStandingReleaseHold({ releaseHold }: Ending, scene: Scene): boolean {
   const edits = findEdits(scene)
   if (edits.length === 0 || edits.some(({ kind, name }) => kind !== 'services' || releaseHold?.lost.has(name))) return false
@@ -92,21 +105,21 @@ function compareServices(before: ClusterFacts | undefined, after: ClusterFacts, 
   const changes: ServiceChange[] = []
   const context = { namespace, nodes: after.nodes }
   let unchanged = 0
-  for (const [key, view] of after.services) {
+  for (const [key, service] of after.services) {
     const decision = ending.decisions.get(key)
     const was = before?.services.get(key)
     const wasOurs = was !== undefined && isOurs(was, lbClass) && was.ips.length > 0
-    if (decision === undefined || (decision.decision === 'NotOurs' && !wasOurs)) continue // another load balancer's
-    const isWished = decision.decision === 'Cleared' || asksToMove(was, view, ending.index)
-    const traits = { isNew: was === undefined, isWidened: widenings.has(key), isWished }
-    const change = changeOf(view, decision, announcements.get(key) ?? [undefined, undefined], traits, context)
+    if (decision === undefined || (decision.decision === 'NotOurs' && !wasOurs)) continue
+    const isRequested = decision.decision === 'Cleared' || asksToMove(was, service, ending.index)
+    const traits = { isNew: was === undefined, isWidened: widenings.has(key), isWished: isRequested }
+    const change = changeOf(service, decision, announcements.get(key) ?? [undefined, undefined], traits, context)
     if (change === undefined) unchanged++
     else changes.push(change)
   }
-  return { facts, announcements, widenings, changes: changes.sort(byWorth), unchanged }
+  return { facts, announcements, widenings, changes: changes.sort(problemsFirst), unchanged }
 }
 
-/** `after` has the predicted addresses. */
+/** Warns of new or edited reservations that exclude an address in use. `after` must have the predicted addresses. */
 function warnOfExclusions(before: ClusterFacts | undefined, after: ClusterFacts): readonly string[] {
   const uses = [...after.services.values()].flatMap(({ key, ips }) => ips.map((ip) => ({ ip, by: key })))
   return [...after.reservations.values()]
@@ -116,7 +129,7 @@ function warnOfExclusions(before: ClusterFacts | undefined, after: ClusterFacts)
 
 const messagesOf = (faults: readonly ConfigFault[]): readonly string[] => faults.map(({ message }) => message)
 
-/** A Service whose new request cannot be met may stay as it is. That is no change, but it is not what the edit was for. */
+/** Warns of Services that keep their addresses because their new request is refused. They do not appear among the changes. */
 function warnOfUnmetRequests(
   before: ClusterFacts | undefined,
   after: ClusterFacts,
@@ -150,53 +163,65 @@ function orderWarning({ service, otherwise }: OrderDependence): string {
   return `Service ${service} ends with ${result} if the edits take effect in another order: apply them in steps, and plan each step`
 }
 
-/** The ones of the folder, and the existing ones. */
-function bgpFaultsOf(
+/** Splits the BGP faults into those that the change brings, and those that the cluster has already on the same nodes. */
+function splitBgpFaults(
   before: ClusterFacts | undefined,
-  then: readonly ConfigFault[],
+  faultsAfter: readonly ConfigFault[],
   { unread }: ComparisonOptions,
 ): readonly [brought: readonly string[], standing: readonly string[]] {
-  const was = before && readConfig(checkableConfig(before.config, unread), before)
+  const configBefore = before && readConfig(checkableConfig(before.config, unread), before)
   const isStanding = ({ message, nodes }: ConfigFault) =>
-    was?.bgpFaults.some((old) => old.message === message && (!old.nodes || nodes?.every((node) => old.nodes?.includes(node))))
-  const standing = messagesOf(then.filter(isStanding).map(nameNodes)).map((message) => `in the cluster: ${message}`)
-  return [messagesOf(then.filter((fault) => !isStanding(fault)).map(nameNodes)), standing]
+    configBefore?.bgpFaults.some(
+      (old) => old.message === message && (!old.nodes || nodes?.every((node) => old.nodes?.includes(node))),
+    )
+  const standing = messagesOf(faultsAfter.filter(isStanding).map(nameNodes)).map((message) => `in the cluster: ${message}`)
+  return [messagesOf(faultsAfter.filter((fault) => !isStanding(fault)).map(nameNodes)), standing]
 }
 
-/** The facts after all decisions are done. */
+/** Returns a copy of the facts in which each Service has its predicted addresses. */
 function withAddresses(facts: ClusterFacts, { decisions }: Ending): ClusterFacts {
   const services = new Map<ServiceKey, ServiceView>()
-  for (const [key, view] of facts.services) services.set(key, { ...view, ips: addressesOf(decisions.get(key)) })
+  for (const [key, service] of facts.services) services.set(key, { ...service, ips: addressesOf(decisions.get(key)) })
   const { endpoints, nodes, claims, reservations, quotas, speakers, namespaces, announced, config, gossipSecret } = facts
   const rest = { endpoints, nodes, claims, reservations, quotas, speakers, namespaces, announced, config, gossipSecret }
   return { ...rest, services, serviceCidrs: facts.serviceCidrs, complete: facts.complete, faults: facts.faults }
 }
 
 function changeOf(
-  view: ServiceView,
+  service: ServiceView,
   decision: Decision,
   [was, will]: AnnouncedPair,
-  { isNew, isWidened, isWished }: Pick<Case, 'isNew' | 'isWidened'> & { readonly isWished: boolean },
+  { isNew, isWidened, isWished: isRequested }: Pick<ChangeFacts, 'isNew' | 'isWidened'> & { readonly isWished: boolean },
   context: ReasonContext,
 ): ServiceChange | undefined {
-  const [from, to] = [[...view.ips], [...addressesOf(decision)]]
+  const [from, to] = [[...service.ips], [...addressesOf(decision)]]
   const refusal = decisionReason(decision, context) ?? lossReason(decision, context)
   const node = { from: was?.node ?? null, to: to.length === 0 ? null : (will?.node ?? null) }
   const silenced = to.length > 0 && will !== undefined && will.no !== null && (isNew || was === undefined || was.no === null)
-  const change = changeWord({ from, to, no: refusal, node, silenced, isNew, isWidened })
+  const change = classifyChange({ from, to, no: refusal, node, silenced, isNew, isWidened })
   if (change === undefined) return undefined
   const why = silenced && (refusal === null || change === 'Silenced') ? will.no : refusal
   const routed = { from: was?.routed === true, to: will?.routed === true }
-  return { service: view.key, change, from, to, node, routed, no: why, problem: problemOf(change, decision, silenced, isWished) }
+  return {
+    service: service.key,
+    change,
+    from,
+    to,
+    node,
+    routed,
+    no: why,
+    problem: problemOf(change, decision, silenced, isRequested),
+  }
 }
 
-interface Case extends Pick<ServiceChange, 'from' | 'to' | 'no' | 'node'> {
+interface ChangeFacts extends Pick<ServiceChange, 'from' | 'to' | 'no' | 'node'> {
+  /** The Service has an address afterwards that nobody announces, and that is not known to be so today. */
   readonly silenced: boolean
   readonly isNew: boolean
   readonly isWidened: boolean
 }
 
-function changeWord({ from, to, no: refusal, node, silenced, isNew, isWidened }: Case): ChangeWord | undefined {
+function classifyChange({ from, to, no: refusal, node, silenced, isNew, isWidened }: ChangeFacts): ChangeWord | undefined {
   if (refusal?.why === 'MassReleaseHeld') return 'Held'
   if (from.length > 0 && to.length === 0) return 'Lost'
   if (from.length > 0 && from.some((ip) => !to.includes(ip))) return 'Moved'
@@ -207,13 +232,13 @@ function changeWord({ from, to, no: refusal, node, silenced, isNew, isWidened }:
   return isWidened ? 'Widened' : undefined
 }
 
-/** A move that the Service's owner asks for is no problem. */
-function problemOf(change: ChangeWord, decision: Decision, silenced: boolean, isWished: boolean): Problem | null {
-  if (change === 'Held' || ((change === 'Lost' || change === 'Moved') && !isWished)) return 'LosesAddress'
+/** Decides whether a change fails the plan. Losing an address is no problem if the Service's own manifest requests that. */
+function problemOf(change: ChangeWord, decision: Decision, silenced: boolean, isRequested: boolean): Problem | null {
+  if (change === 'Held' || ((change === 'Lost' || change === 'Moved') && !isRequested)) return 'LosesAddress'
   if (change === 'Refused' || (change === 'Lost' && decision.decision === 'Refused')) return 'GetsNoAddress'
   return silenced ? 'NobodyAnnounces' : null
 }
 
-function byWorth(a: ServiceChange, b: ServiceChange): number {
+function problemsFirst(a: ServiceChange, b: ServiceChange): number {
   return Number(a.problem === null) - Number(b.problem === null) || (a.service < b.service ? -1 : 1)
 }

@@ -1,19 +1,21 @@
-/** What a comparison needs to know beside the two clusters. */
 import type { ClusterConnection } from '@clarion/diagnosis'
 import type { ElectorOptions } from './elector.ts'
 
 export interface ComparisonOptions extends ElectorOptions {
+  /** The cluster's name, for the report. */
   readonly cluster: string
-  /** Clarion's. */
+  /** Clarion's namespace. */
   readonly namespace: string
-  /** Null: no manifests, and the question is the result of Clarion instead of MetalLB. */
+  /** The paths given with -f. Null means that the plan previews a migration to Clarion instead of manifests. */
   readonly folder: string | null
-  /** Unreadable objects of the cluster. */
+  /** The kinds that could not be listed, each with the reason. */
   readonly unread: ClusterConnection['unread']
   /** The speakers run with --bgp=false. */
   readonly isBgpOff?: boolean
   /** Milliseconds since the epoch; the default is the present. */
   readonly now?: number | undefined
-  /** Limits the other orders of the edits that are tried. They only add warnings. */
+  /**
+   * How many alternative orderings of the edits are simulated at most. They add warnings, but do not alter the predicted changes.
+   */
   readonly maxOrders?: number | undefined
 }

@@ -1,4 +1,4 @@
-/** How a Service is announced, on the LAN and by BGP, by the speakers' rules on these facts. */
+/** Predicts how a Service is announced, in layer 2 and by BGP, by applying the speakers' rules to a cluster's facts. */
 
 import type { ClusterFacts } from '@clarion/cluster'
 import {
@@ -19,13 +19,13 @@ import { type Reason, rank } from '@clarion/diagnosis'
 import { asIfServed } from './overlay.ts'
 
 export interface Announced {
-  /** The node that answers on the LAN; null: none, or unknown. */
+  /** The node that answers on the LAN, or null if there is none or it is unknown. */
   readonly node: string | null
-  /** The L2Advertisements that cover it. */
+  /** The L2Advertisements that cover the Service. */
   readonly advertisements: Announcement['advertisements']
-  /** A node has a route for a peer. Whether the session is up is not known. */
+  /** Whether some node would send a BGP route for the Service. The state of the sessions is not considered. */
   readonly routed: boolean
-  /** Why neither protocol announces it; null if a node may, whether its speaker runs or not. */
+  /** Why neither protocol announces the Service. It is null if some node is eligible, even one whose speaker is not running. */
   readonly no: Reason | null
 }
 
@@ -34,7 +34,7 @@ export interface ElectorOptions {
   readonly ignoreExcludeLB: boolean
 }
 
-/** A configuration in force. If its peers are not known, each BGPAdvertisement counts as reaching one. */
+/** The configuration that the speakers use. Unless `knowsPeers`, each BGPAdvertisement is assumed to reach a peer. */
 export interface InForce {
   readonly config: Configuration
   readonly knowsPeers: boolean
@@ -46,42 +46,51 @@ type Facts = Parameters<typeof announce>[0]
 
 export function electorOn(cluster: ClusterFacts, { config, knowsPeers }: InForce, options: ElectorOptions): Elector {
   const facts = { ...options, services: cluster.services, nodes: cluster.nodes, endpoints: asIfServed(cluster), config }
-  const alive = new Set([...cluster.speakers.values()].map(({ node }) => node))
+  const speakerNodes = new Set([...cluster.speakers.values()].map(({ node }) => node))
   const health = believedHealth(cluster)
   return (key) => {
-    const decided = announce(facts, key, rank)
-    const { node, no: refusal } = electOnLan(facts, decided, alive, health)
-    const onLan = { node, advertisements: 'why' in decided ? [] : decided.advertisements }
+    const announcement = announce(facts, key, rank)
+    const { node, no: refusal } = electOnLan(facts, announcement, speakerNodes, health)
+    const onLan = { node, advertisements: 'why' in announcement ? [] : announcement.advertisements }
     if (!hasBgpAdvertisement(facts, key)) return { ...onLan, routed: false, no: refusal }
     const why = knowsPeers ? whyNotRouted(facts, key) : undefined
     if (why === undefined) return { ...onLan, routed: true, no: null }
+    // Without an L2Advertisement, BGP's reason is the one that explains the silence.
     return { ...onLan, routed: false, no: refusal?.why === 'NoMatchingAdvertisement' ? { why, ...bgpWords(why) } : refusal }
   }
 }
 
-/** Without nodes only the advertisements can be checked. */
+/**
+ * Predicts the owner in layer 2. If no Nodes are known, it checks only the advertisements. If no speakers are known, it assumes
+ * one on each candidate.
+ */
 function electOnLan(
   facts: Facts,
-  decided: ReturnType<typeof announce>,
-  alive: ReadonlySet<string>,
+  announcement: ReturnType<typeof announce>,
+  speakerNodes: ReadonlySet<string>,
   health: HealthByNode,
 ): Pick<Announced, 'node' | 'no'> {
-  const refusal = unanswered(decided, alive) ?? null
-  if ('why' in decided) return { node: null, no: refusal }
+  const refusal = unanswered(announcement, speakerNodes) ?? null
+  if ('why' in announcement) return { node: null, no: refusal }
   if (facts.nodes.size === 0) return { node: null, no: null }
-  if (decided.candidates.length === 0) return { node: null, no: refusal && { ...refusal, why: 'NoCandidate' } }
-  return { node: expectedOwner(decided, alive.size === 0 ? new Set(decided.candidates) : alive, health) ?? null, no: null }
+  if (announcement.candidates.length === 0) return { node: null, no: refusal && { ...refusal, why: 'NoCandidate' } }
+  return {
+    node: expectedOwner(announcement, speakerNodes.size === 0 ? new Set(announcement.candidates) : speakerNodes, health) ?? null,
+    no: null,
+  }
 }
 
 function hasBgpAdvertisement({ services, config }: Facts, key: ServiceKey): boolean {
-  const view = services.get(key)
-  if (view === undefined || !config.bgp?.advertisements.length) return false
-  const pool = poolOfAll(view, config.pools)
-  return pool !== undefined && coverage(view, pool.name, { l2Advertisements: [], bgp: config.bgp })?.by === 'OnlyBGP'
+  const service = services.get(key)
+  if (service === undefined || !config.bgp?.advertisements.length) return false
+  const pool = poolOfAll(service, config.pools)
+  return pool !== undefined && coverage(service, pool.name, { l2Advertisements: [], bgp: config.bgp })?.by === 'OnlyBGP'
 }
 
-/** These reasons belong to the nodes that come closest to sending a route. */
-const TELLING_REASONS = ['ConflictingAdvertisements', 'NoPeer', 'NoLocalEndpoints']
+/**
+ * Nodes can have different reasons to send no route. These are reported first, because their nodes come closest to sending one.
+ */
+const PREFERRED_REASONS = ['ConflictingAdvertisements', 'NoPeer', 'NoLocalEndpoints']
 
 function whyNotRouted(facts: Facts, key: ServiceKey): string | undefined {
   if (facts.config.bgp?.peers.length === 0) return 'NoPeer'
@@ -91,5 +100,5 @@ function whyNotRouted(facts: Facts, key: ServiceKey): string | undefined {
     if (!('why' in routed)) return undefined
     reasons.push(routed.why)
   }
-  return TELLING_REASONS.find((why) => reasons.includes(why)) ?? reasons[0]
+  return PREFERRED_REASONS.find((why) => reasons.includes(why)) ?? reasons[0]
 }

@@ -1,4 +1,4 @@
-/** `clarion plan --node-failure`: one row for each Service, and the fixes below the table. */
+/** `clarion plan --node-failure` predicts the outage of each Service if a node dies, and lists the fixes below the table. */
 
 import { believedHealth } from '@clarion/core'
 import {
@@ -18,12 +18,12 @@ import type { Paint } from '../../output/paint.ts'
 import { table } from '../../output/table.ts'
 
 export interface NodeFailureOptions extends CommonOptions {
-  /** It is true if the option has no value. */
+  /** The node that dies. `true` means that the option has no value: the worst node is then chosen for each Service. */
   readonly nodeFailure?: string | true
   readonly strict: boolean
 }
 
-const ASSUMED = [
+const DISCLAIMERS = [
   'This concerns new connections. Open connections through the node, or to its pods, can break in every case.',
   'Not checked: it assumes the default timers of Kubernetes, routers without policies of their own, and that clarion doctor finds no problem.',
 ]
@@ -34,16 +34,20 @@ export async function planNodeFailure(connection: ClusterConnection, options: No
   if (client === undefined) throw new CommandRefused('--node-failure needs an API server, not a folder.')
   if (node !== undefined && !facts.nodes.has(node) && !unread.has('Node'))
     throw new CommandRefused(`There is no node ${node}${didYouMean(node, [...facts.nodes.keys()]) || '.'}`)
-  const views = [...facts.services.values()].sort((a, b) => a.key.localeCompare(b.key))
-  const services = await predictNodeFailures(connection, views, node)
+  const sortedServices = [...facts.services.values()].sort((a, b) => a.key.localeCompare(b.key))
+  const predictions = await predictNodeFailures(connection, sortedServices, node)
   const assumed = whyAssumed(connection.installation)
-  if (services.length === 0 && assumed !== undefined) throw new CommandRefused(`No Service was found: ${assumed}.`)
-  const code = options.strict && services.some(isLong) ? 1 : 0
+  if (predictions.length === 0 && assumed !== undefined) throw new CommandRefused(`No Service was found: ${assumed}.`)
+  const code = options.strict && predictions.some(isLongOutage) ? 1 : 0
   const notes = listHealthNotes(believedHealth(facts))
-  return { value: { node: node ?? null, services, notes }, text: (paint) => renderNodeFailures(services, notes, paint), code }
+  return {
+    value: { node: node ?? null, services: predictions, notes },
+    text: (paint) => renderNodeFailures(predictions, notes, paint),
+    code,
+  }
 }
 
-const isLong = ({ seconds }: NodeFailure): boolean => seconds > ACCEPTED_SECONDS
+const isLongOutage = ({ seconds }: NodeFailure): boolean => seconds > ACCEPTED_SECONDS
 
 function renderNodeFailures(failures: readonly NodeFailure[], notes: readonly string[], paint: Paint): string {
   if (failures.length === 0) return 'No Service of type LoadBalancer belongs to this installation.'
@@ -51,7 +55,7 @@ function renderNodeFailures(failures: readonly NodeFailure[], notes: readonly st
   const rows = failures.map((failure) => [
     failure.service,
     failure.node ?? '-',
-    isLong(failure) ? paint.bad(describeOutage(failure)) : describeOutage(failure),
+    isLongOutage(failure) ? paint.bad(describeOutage(failure)) : describeOutage(failure),
     failure.why,
     failure.remedy === null ? '-' : `${remedies.indexOf(failure.remedy) + 1}`,
   ])
@@ -59,6 +63,6 @@ function renderNodeFailures(failures: readonly NodeFailure[], notes: readonly st
     table(['SERVICE', 'DEAD NODE', 'CLIENTS SEE', 'WHY', 'FIX'], rows),
     ...(remedies.length > 0 ? [...remedies.map((remedy, i) => `Fix ${i + 1}: ${remedy}`), ''] : []),
     ...notes.map((note) => `${note}.`),
-    ...ASSUMED,
+    ...DISCLAIMERS,
   ].join('\n')
 }

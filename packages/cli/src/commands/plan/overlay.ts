@@ -1,12 +1,13 @@
-/** The cluster with a folder's manifests on top: objects of the folder replace the cluster's, all others stay. */
+/** Simulates `kubectl apply`: objects from the manifests (`folder`) replace those of the cluster, and all others stay. */
 
 import type { ClusterFacts } from '@clarion/cluster'
 import type { ConfigObjects, EndpointView, ReservationView, ServiceKey, ServiceView } from '@clarion/core'
 import { editedFamilies, familiesOfCluster, newFamilies, refusesFamilies, type WrittenFamilies } from './written-families.ts'
 
 /**
- * `prune`: pools and advertisements that are missing in the folder are deleted, unless an object of the folder is unreadable. Unreadable
- * objects of the cluster are no problem of the folder, and block nothing here, because nothing is really taken away.
+ * Returns the cluster's facts with the manifests applied. With `prune`, configuration objects that the manifests lack are
+ * deleted, unless a manifest is unreadable. Unreadable objects in the cluster are ignored: the manifests are not to blame, and a
+ * simulation releases no real address.
  */
 export function overlay(
   cluster: ClusterFacts,
@@ -16,14 +17,15 @@ export function overlay(
 ): ClusterFacts {
   const { claims, speakers, announced, gossipSecret, health } = cluster
   const services = new Map(cluster.services)
-  // After all existing ones: younger Services wait behind older ones.
+  // New objects are dated after the newest existing one, because older Services get their addresses first.
   const newest = [...services.values(), ...cluster.reservations.values()].reduce((max, { created }) => Math.max(max, created), 0)
   const families = familiesOfCluster(cluster)
   const isDualStack = families.length > 1 || [...services.values()].some(({ clusterFamilies }) => clusterFamilies.length > 1)
-  for (const [key, view] of folder.services) {
-    const there = cluster.services.get(key)
-    if (there === undefined) services.set(key, { ...recreate(view, newest), ...newFamilies(view, written.get(key), families) })
-    else services.set(key, onTop(there, view, written.get(key), isDualStack))
+  for (const [key, manifest] of folder.services) {
+    const existing = cluster.services.get(key)
+    if (existing === undefined)
+      services.set(key, { ...asNewService(manifest, newest), ...newFamilies(manifest, written.get(key), families) })
+    else services.set(key, applyService(existing, manifest, written.get(key), isDualStack))
   }
   return {
     services,
@@ -36,75 +38,89 @@ export function overlay(
     endpoints: new Map([...cluster.endpoints, ...folder.endpoints]),
     nodes: new Map([...cluster.nodes, ...folder.nodes]),
     serviceCidrs: new Map([...(cluster.serviceCidrs ?? []), ...(folder.serviceCidrs ?? [])]),
-    namespaces: namespacesTogether(cluster, folder),
+    namespaces: mergeNamespaces(cluster, folder),
     reservations: new Map([
       ...cluster.reservations,
-      ...[...folder.reservations.values()].map((reservation) => reserved(cluster, reservation, newest)),
+      ...[...folder.reservations.values()].map((reservation) => applyReservation(cluster, reservation, newest)),
     ]),
     quotas: new Map([...cluster.quotas, ...folder.quotas]),
-    config: prune && folder.faults.length === 0 ? folder.config : together(cluster.config, folder.config),
+    config: prune && folder.faults.length === 0 ? folder.config : mergeConfig(cluster.config, folder.config),
     complete: true,
     faults: folder.faults,
   }
 }
 
-/** A namespace without labels has no manifest: only a Service names it. */
-function namespacesTogether(cluster: ClusterFacts, folder: ClusterFacts): ClusterFacts['namespaces'] {
+/** A namespace without labels has no manifest, and is only named by a Service. It must not erase the labels in the cluster. */
+function mergeNamespaces(cluster: ClusterFacts, folder: ClusterFacts): ClusterFacts['namespaces'] {
   const written = [...folder.namespaces].filter(([, labels]) => labels.size > 0)
   return new Map([...folder.namespaces, ...cluster.namespaces, ...written])
 }
 
 /** An edited reservation keeps its age and the addresses that it has chosen. */
-function reserved(cluster: ClusterFacts, view: ReservationView, newest: number): readonly [string, ReservationView] {
-  const { uid, created, chosen } = cluster.reservations.get(view.name) ?? { ...view, created: newest + 1 + view.created }
-  return [view.name, { ...view, uid, created, chosen }]
+function applyReservation(cluster: ClusterFacts, manifest: ReservationView, newest: number): readonly [string, ReservationView] {
+  const { uid, created, chosen } = cluster.reservations.get(manifest.name) ?? {
+    ...manifest,
+    created: newest + 1 + manifest.created,
+  }
+  return [manifest.name, { ...manifest, uid, created, chosen }]
 }
 
-function recreate(view: ServiceView, newest: number): ServiceView {
-  return { ...view, created: newest + 1 + view.created, ips: [], unreadableIps: [], allocatedFromPool: undefined }
+function asNewService(manifest: ServiceView, newest: number): ServiceView {
+  return { ...manifest, created: newest + 1 + manifest.created, ips: [], unreadableIps: [], allocatedFromPool: undefined }
 }
 
-/** The request of the manifest, with the cluster's own fields: identity, status, and families that the manifest leaves out. */
-function onTop(there: ServiceView, view: ServiceView, written: WrittenFamilies | undefined, isDualStack: boolean): ServiceView {
-  if (refusesFamilies(there, written)) return there
-  const { uid, resourceVersion, created, clusterIps } = there
-  const { ips, unreadableIps, allocatedFromPool, assignedCondition, announcedCondition } = there
-  const given = { uid, resourceVersion, created, clusterIps, ...editedFamilies(there, written, isDualStack) }
-  return { ...view, ...given, ips, unreadableIps, allocatedFromPool, assignedCondition, announcedCondition }
+/**
+ * Applies a manifest to an existing Service, which keeps its identity, its status, and the IP families that the manifest omits.
+ */
+function applyService(
+  existing: ServiceView,
+  manifest: ServiceView,
+  written: WrittenFamilies | undefined,
+  isDualStack: boolean,
+): ServiceView {
+  if (refusesFamilies(existing, written)) return existing
+  const { uid, resourceVersion, created, clusterIps } = existing
+  const { ips, unreadableIps, allocatedFromPool, assignedCondition, announcedCondition } = existing
+  const serverFields = { uid, resourceVersion, created, clusterIps, ...editedFamilies(existing, written, isDualStack) }
+  return { ...manifest, ...serverFields, ips, unreadableIps, allocatedFromPool, assignedCondition, announcedCondition }
 }
 
-function together(cluster: ConfigObjects, folder: ConfigObjects): ConfigObjects {
+function mergeConfig(cluster: ConfigObjects, folder: ConfigObjects): ConfigObjects {
   return {
-    pools: byName(cluster.pools, folder.pools),
-    l2Advertisements: byName(cluster.l2Advertisements, folder.l2Advertisements),
-    bgp: bgpTogether(cluster.bgp, folder.bgp),
+    pools: mergeByName(cluster.pools, folder.pools),
+    l2Advertisements: mergeByName(cluster.l2Advertisements, folder.l2Advertisements),
+    bgp: mergeBgp(cluster.bgp, folder.bgp),
   }
 }
 
-/** Undefined if the cluster's object is not known. */
-function bgpTogether(below: ConfigObjects['bgp'], above: ConfigObjects['bgp']): ConfigObjects['bgp'] {
-  if (below === undefined || above === undefined) return below
+/** Returns undefined if the cluster's BGP objects are unknown. */
+function mergeBgp(cluster: ConfigObjects['bgp'], folder: ConfigObjects['bgp']): ConfigObjects['bgp'] {
+  if (cluster === undefined || folder === undefined) return cluster
   return {
-    advertisements: byName(below.advertisements, above.advertisements),
-    peers: byName(below.peers, above.peers),
-    bfdProfiles: byName(below.bfdProfiles, above.bfdProfiles),
-    communities: byName(below.communities, above.communities),
+    advertisements: mergeByName(cluster.advertisements, folder.advertisements),
+    peers: mergeByName(cluster.peers, folder.peers),
+    bfdProfiles: mergeByName(cluster.bfdProfiles, folder.bfdProfiles),
+    communities: mergeByName(cluster.communities, folder.communities),
   }
 }
 
-function byName<T extends { readonly name: string; readonly created?: number | undefined }>(
-  below: readonly T[],
-  above: readonly T[],
+function mergeByName<T extends { readonly name: string; readonly created?: number | undefined }>(
+  cluster: readonly T[],
+  folder: readonly T[],
 ): readonly T[] {
-  const there = new Map(below.map((object) => [object.name, object.created ?? 0]))
-  const dated = above.map((object) => ({ ...object, created: there.get(object.name) })) // new objects are younger than all existing ones
+  const createdByName = new Map(cluster.map((object) => [object.name, object.created ?? 0]))
+  // A new object gets no creation time, and so counts as younger than all existing ones.
+  const dated = folder.map((object) => ({ ...object, created: createdByName.get(object.name) }))
   return [
-    ...below.filter(({ name }) => !above.some((object) => object.name === name)).map((object) => ({ created: 0, ...object })),
+    ...cluster.filter(({ name }) => !folder.some((object) => object.name === name)).map((object) => ({ created: 0, ...object })),
     ...dated,
   ]
 }
 
-/** Services without a slice count as served by every node: a manifest of a Service does not show its pods. */
+/**
+ * Gives each Service without an EndpointSlice an endpoint on every node, because a manifest does not show where its pods will
+ * run.
+ */
 export function asIfServed({
   services,
   endpoints,
@@ -118,7 +134,7 @@ export function asIfServed({
   return served
 }
 
-/** The cluster without new manifests. */
+/** Returns the facts that Clarion would start from if it took over the cluster, without any new manifests. */
 export function takenOver(cluster: ClusterFacts): ClusterFacts {
   return { ...overlay(cluster, cluster, false), faults: [] }
 }

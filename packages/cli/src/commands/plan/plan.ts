@@ -58,15 +58,17 @@ interface Manifests extends FoundObjects {
 /** A cluster that runs MetalLB does not have Clarion's kinds yet. */
 const KINDS_TO_READ = { also: [...BGP_KINDS, 'ConfigurationState'], mayMiss: ['AddressClaim'] } as const
 
-export async function planManifests(given: PlanOptions): Promise<PlanReport> {
-  const { filename, prune, offline, cluster } = given
+export async function planManifests(cliOptions: PlanOptions): Promise<PlanReport> {
+  const { filename, prune, offline, cluster } = cliOptions
   if (filename === undefined && (prune || offline)) throw new CommandRefused('--prune and --offline need manifests: add -f PATH.')
   const manifests = filename && (await readManifestFiles(filename))
-  if (offline && manifests) return planOffline(manifests, given)
-  const connection = await (cluster.at === 'folder' ? connectFolder(cluster.path, given) : connectCluster(given, KINDS_TO_READ))
+  if (offline && manifests) return planOffline(manifests, cliOptions)
+  const connection = await (cluster.at === 'folder'
+    ? connectFolder(cluster.path, cliOptions)
+    : connectCluster(cliOptions, KINDS_TO_READ))
   try {
-    const options = { ...given, ...connection.settings }
-    if (manifests === undefined) return await planMove(connection, options)
+    const options = { ...cliOptions, ...connection.settings }
+    if (manifests === undefined) return await planMigration(connection, options)
     const sources = placeInNamespace(manifests.sources, findContextNamespace(connection))
     return planEdit({ ...objectsOf(sources), sources }, connection, options)
   } finally {
@@ -91,17 +93,17 @@ export async function printMigrationFile(options: PlanOptions): Promise<Answer> 
 
 async function readManifestFiles(paths: readonly string[]): Promise<Manifests> {
   const sources = await readFiles(paths)
-  const found = objectsOf(sources)
-  if (found.objects.length + found.unread.length > 0) return { ...found, sources }
+  const contents = objectsOf(sources)
+  if (contents.objects.length + contents.unread.length > 0) return { ...contents, sources }
   throw new CommandRefused(`There is no object in ${paths.map((path) => (path === '-' ? 'standard input' : path)).join(', ')}.`)
 }
 
-/** A folder with `.clarion` is a cluster of its own, whose addresses are in it. */
+/** Plans without a cluster. A single folder with `.clarion` is a folder-based cluster, so its stored addresses are read too. */
 async function planOffline(manifests: Manifests, options: PlanOptions): Promise<PlanReport> {
-  const [path = '', ...more] = options.filename ?? []
-  const isCluster = more.length === 0 && existsSync(join(path, '.clarion'))
+  const [path = '', ...otherPaths] = options.filename ?? []
+  const isCluster = otherPaths.length === 0 && existsSync(join(path, '.clarion'))
   const facts = isCluster ? (await connectFolder(path, options)).facts : admitManifests(manifests, undefined, options)
-  const report = compareClusters(undefined, facts, comparisonOf(options, { name: 'none', unread: new Map() }))
+  const report = compareClusters(undefined, facts, comparisonOptionsOf(options, { name: 'none', unread: new Map() }))
   return {
     ...report,
     warnings: [...warnOfMistakes(manifests), ...report.warnings, ...warnOfOtherNamespaces(facts.faults)],
@@ -109,37 +111,37 @@ async function planOffline(manifests: Manifests, options: PlanOptions): Promise<
   }
 }
 
-/** A renamed pool overlaps with its former self until that one is deleted. */
-const PRUNED =
+/** The hint for a renamed pool, which overlaps with the pool of the old name until that is deleted. */
+const PRUNE_HINT =
   'the configuration is valid without the pools and advertisements that the manifests leave out: if you delete those, add --prune'
 
 export function planEdit(manifests: Manifests, connection: ClusterConnection, options: PlanOptions): PlanReport {
   const { facts, client } = connection
   const admitted = admitManifests(manifests, facts, options)
   const written = writtenFamilies(manifests.objects)
-  const compare = (edited: ClusterFacts) => compareClusters(facts, edited, comparisonOf(options, connection))
+  const compare = (edited: ClusterFacts) => compareClusters(facts, edited, comparisonOptionsOf(options, connection))
   const after = overlay(facts, admitted, options.prune, written)
   const report = compare(after)
-  const isRename = !report.judged && !options.prune && admitted.config.pools.length > 0
+  const mayBeRename = !report.judged && !options.prune && admitted.config.pools.length > 0
   const warnings = [
     ...report.warnings,
     ...warnOfMistakes(manifests),
-    ...(isRename && compare(overlay(facts, admitted, true, written)).judged ? [PRUNED] : []),
+    ...(mayBeRename && compare(overlay(facts, admitted, true, written)).judged ? [PRUNE_HINT] : []),
     ...(client === undefined ? warnOfFamilies(facts, written) : []),
     ...(client !== undefined && report.judged ? warnOfPoolOrder(manifests.objects, facts.config, after.config) : []),
   ]
   return withCaveats({ ...report, warnings }, connection, after, options)
 }
 
-async function planMove(connection: ClusterConnection, options: PlanOptions): Promise<PlanReport> {
+async function planMigration(connection: ClusterConnection, options: PlanOptions): Promise<PlanReport> {
   const after = takenOver(connection.facts)
-  const report = compareClusters(connection.facts, after, comparisonOf(options, connection))
+  const report = compareClusters(connection.facts, after, comparisonOptionsOf(options, connection))
   const { client, namespace } = connection
   const programs = connection.installation?.programs ?? []
-  const ofMetalLB = programs.filter(({ isClarion }) => !isClarion)
-  const speaker = ofMetalLB.find(({ role }) => role === 'speaker')
-  const isClarionAlone = programs.length > 0 && ofMetalLB.length === 0
-  const [found, ...others] = await Promise.all([
+  const metalLBPods = programs.filter(({ isClarion }) => !isClarion)
+  const speaker = metalLBPods.find(({ role }) => role === 'speaker')
+  const isClarionAlone = programs.length > 0 && metalLBPods.length === 0
+  const [migrationPlan, ...others] = await Promise.all([
     findMigration(connection, { ...options, files: findReleaseFiles(), hasBgpPeers: Boolean(after.config.bgp?.peers.length) }),
     { warnings: speaker ? warnOfPreferredNodes(after.config) : [], unchecked: [] },
     client && speaker && checkBgpMode(speaker, after.config.bgp, client),
@@ -147,14 +149,20 @@ async function planMove(connection: ClusterConnection, options: PlanOptions): Pr
     client && checkLeftovers(client, options.lbClass),
     checkArchitectures(connection),
   ])
-  const caveats = [found, ...others].filter((caveat) => caveat !== undefined)
+  const caveats = [migrationPlan, ...others].filter((caveat) => caveat !== undefined)
   const warnings = [...report.warnings, ...caveats.flatMap((caveat) => caveat.warnings)]
-  const ofPeers = found && connection.unread.has('BGPPeer') ? ['the BGPPeers of MetalLB, because they cannot be read'] : []
-  const unchecked = [...caveats.flatMap((caveat) => caveat.unchecked), ...ofPeers]
-  return withCaveats({ ...report, ...(found && { migration: found.migration }), warnings, unchecked }, connection, after, options)
+  const uncheckedPeers =
+    migrationPlan && connection.unread.has('BGPPeer') ? ['the BGPPeers of MetalLB, because they cannot be read'] : []
+  const unchecked = [...caveats.flatMap((caveat) => caveat.unchecked), ...uncheckedPeers]
+  return withCaveats(
+    { ...report, ...(migrationPlan && { migration: migrationPlan.migration }), warnings, unchecked },
+    connection,
+    after,
+    options,
+  )
 }
 
-function comparisonOf(
+function comparisonOptionsOf(
   options: PlanOptions,
   { name, unread, installation }: Pick<ClusterConnection, 'name' | 'unread' | 'installation'>,
 ): ComparisonOptions {
@@ -165,7 +173,7 @@ function comparisonOf(
   return { cluster: name, unread, namespace, folder, lbClass, ignoreExcludeLB, isBgpOff, now, maxOrders }
 }
 
-/** A folder that is the cluster accepts more than an API server. */
+/** Parses the manifests, and refuses those that an API server would refuse. A folder-based cluster has no such checks. */
 function admitManifests({ sources }: Manifests, cluster: ClusterFacts | undefined, options: PlanOptions): ClusterFacts {
   const scope = { namespace: options.namespace, speakerSelector: options.speakerLabels }
   if (options.cluster.at === 'folder') return factsOf(sources, scope)
@@ -192,7 +200,7 @@ function warnOfMistakes({ misread, objects }: Manifests): readonly string[] {
 
 function warnOfFamilies({ services }: ClusterFacts, written: ReadonlyMap<ServiceKey, WrittenFamilies>): readonly string[] {
   return [...services.values()]
-    .filter((there) => refusesFamilies(there, written.get(there.key)))
+    .filter((service) => refusesFamilies(service, written.get(service.key)))
     .map(
       ({ key }) =>
         `Service ${key}: its manifest is left out, because the first of spec.ipFamilies cannot change at an API server`,

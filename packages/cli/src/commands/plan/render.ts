@@ -9,12 +9,12 @@ export function renderPlan(report: PlanReport, paint: Paint): string {
   const { migration } = report
   if (migration === undefined) return renderEffects(report, paint)
   const { version, manager, manual, differences } = migration
-  const found = ['MetalLB', version, manager && `(${manager})`].filter(Boolean).join(' ')
+  const installation = ['MetalLB', version, manager && `(${manager})`].filter(Boolean).join(' ')
   const warnings = report.warnings.filter((warning) => !differences.some(({ message }) => message === warning))
   return [
-    `The cluster runs ${found}. The manual for it is ${manual}\n${renderEffects({ ...report, warnings }, paint)}`,
+    `The cluster runs ${installation}. The manual for it is ${manual}\n${renderEffects({ ...report, warnings }, paint)}`,
     ...(differences.length === 0 ? [] : [renderDifferences(differences, paint)]),
-    renderWays(report, migration),
+    renderMigrationAndRollback(report, migration),
   ].join('\n')
 }
 
@@ -28,7 +28,10 @@ function renderDifferences(differences: readonly ReportedDifference[], paint: Pa
   ].join('')
 }
 
-function renderWays({ faults, bgpFaults, changes }: PlanReport, { steps, stepsBack, whyNoSteps }: Migration): string {
+function renderMigrationAndRollback(
+  { faults, bgpFaults, changes }: PlanReport,
+  { steps, stepsBack, whyNoSteps }: Migration,
+): string {
   if (whyNoSteps !== null) return `There are no steps, because ${whyNoSteps}.\n`
   const isHarmful = faults.length + bgpFaults.length > 0 || changes.some(({ problem }) => problem !== null)
   const caution = isHarmful ? 'First fix the configuration and the Services above. The steps do not.\n\n' : ''
@@ -36,7 +39,7 @@ function renderWays({ faults, bgpFaults, changes }: PlanReport, { steps, stepsBa
   return `${caution}${shell}To migrate:\n${renderSteps(steps)}\nTo go back:\n${renderSteps(stepsBack)}`
 }
 
-/** The commands of a step are pasted together, so they stop at the first failure. */
+/** Numbers the steps. The commands of a step are pasted together, so they are joined with && to stop at the first failure. */
 const renderSteps = (steps: readonly Step[]): string =>
   steps
     .flatMap(({ text, commands }, i) => [
@@ -47,25 +50,25 @@ const renderSteps = (steps: readonly Step[]): string =>
 
 function renderEffects(report: PlanReport, paint: Paint): string {
   const { folder, faults, judged, bgpFaults, warnings, changes, unchanged, hold } = report
-  const lines = faults.map((fault) => `  ${paint.bad(fault)}\n`).join('')
-  const warned = warnings.map((warning) => `Warning: ${warning}\n`)
+  const faultLines = faults.map((fault) => `  ${paint.bad(fault)}\n`).join('')
+  const warningLines = warnings.map((warning) => `Warning: ${warning}\n`)
   if (!judged) {
     return folder === null
-      ? `Clarion would refuse the configuration, and neither assign nor announce addresses until it is fixed:\n${lines}${warned.join('')}`
-      : `The configuration would be refused, and the last valid one would stay in force:\n${lines}${warned.join('')}`
+      ? `Clarion would refuse the configuration, and neither assign nor announce addresses until it is fixed:\n${faultLines}${warningLines.join('')}`
+      : `The configuration would be refused, and the last valid one would stay in force:\n${faultLines}${warningLines.join('')}`
   }
   const affected = [...changes, ...report.afterConfirmation]
-  const worse = affected.filter(({ problem }) => problem !== null)
+  const harmed = affected.filter(({ problem }) => problem !== null)
   return [
-    faults.length === 0 ? '' : `These objects would be refused; the others are checked without them:\n${lines}\n`,
+    faults.length === 0 ? '' : `These objects would be refused; the others are checked without them:\n${faultLines}\n`,
     renderChanges(changes, paint),
     ...(bgpFaults.length === 0 ? [] : ['The BGP objects would be refused, which affects no address:\n']),
     ...bgpFaults.map((fault) => `  ${paint.bad(fault)}\n`),
-    ...warned,
+    ...warningLines,
     orderNote(report),
     ...report.unchecked.map((what) => `${paint.dim('Not checked:')} ${what}\n`),
     ...(hold === null ? [] : [`The controller would hold this back: ${hold}.\n`, renderConfirmed(report, paint)]),
-    `${countServices(affected)} of ${changes.length + unchanged} Services affected, ${countServices(worse)} negatively.\n`,
+    `${countServices(affected)} of ${changes.length + unchanged} Services affected, ${countServices(harmed)} negatively.\n`,
   ].join('')
 }
 
@@ -78,11 +81,18 @@ function renderChanges(changes: readonly ServiceChange[], paint: Paint): string 
   const rows = changes.map((serviceChange) => {
     const { service, change, from, to, node, routed, no: refusal, problem } = serviceChange
     const word = problem === null ? change : paint.bad(change)
-    const by = [node.to ?? [], routed.to ? 'BGP' : []].flat()
-    return [service, word, from.join(',') || '-', to.join(',') || '-', by.join(',') || '-', refusal?.why ?? handed(serviceChange)]
+    const announcers = [node.to ?? [], routed.to ? 'BGP' : []].flat()
+    return [
+      service,
+      word,
+      from.join(',') || '-',
+      to.join(',') || '-',
+      announcers.join(',') || '-',
+      refusal?.why ?? describeHandover(serviceChange),
+    ]
   })
-  const worse = changes.flatMap(({ no: refusal, problem }) => (refusal === null || problem === null ? [] : refusal))
-  const reasons = [...new Map(worse.map((refusal) => [`${refusal.message} ${refusal.remedy}`, refusal])).values()]
+  const refusals = changes.flatMap(({ no: refusal, problem }) => (refusal === null || problem === null ? [] : refusal))
+  const reasons = [...new Map(refusals.map((refusal) => [`${refusal.message} ${refusal.remedy}`, refusal])).values()]
   return [
     table(['SERVICE', 'CHANGE', 'FROM', 'TO', 'ANNOUNCED BY', 'WHY'], rows),
     '\n',
@@ -100,7 +110,7 @@ function renderConfirmed({ afterConfirmation }: PlanReport, paint: Paint): strin
   return `\nAfter the confirmation ${result}:\n${renderChanges(afterConfirmation, paint)}`
 }
 
-/** Services that may end worse have a warning of their own. */
+/** Names the Services whose addresses depend on the order of events. Those that may end up worse get a warning instead. */
 function orderNote({ dependsOnOrder }: PlanReport): string {
   const services = dependsOnOrder.filter(({ worse }) => !worse).map(({ service }) => service)
   return services.length === 0 ? '' : `The addresses of these Services depend on the order of events: ${someOf(services)}\n`
@@ -111,4 +121,4 @@ export function someOf(names: readonly string[]): string {
   return `${names.slice(0, MAX_NAMES).join(', ')}${names.length > MAX_NAMES ? ` and ${names.length - MAX_NAMES} more` : ''}`
 }
 
-const handed = ({ change, node }: ServiceChange): string => (change === 'Handed' ? `from ${node.from}` : '-')
+const describeHandover = ({ change, node }: ServiceChange): string => (change === 'Handed' ? `from ${node.from}` : '-')

@@ -1,56 +1,63 @@
-/** The effect of new manifests, or of Clarion instead of MetalLB, on one Service, as a value. `-o json` prints it. */
+/**
+ * The report of `clarion plan`, as `-o json` prints it: what new manifests, or a migration from MetalLB, would do to the
+ * Services.
+ */
 import type { Reason } from '@clarion/diagnosis'
 
 export interface PlanReport {
   readonly cluster: string
-  /** Null: no new manifests. */
+  /** The paths given with -f, or null if there are no manifests. */
   readonly folder: string | null
-  /** Faults of the manifests. */
+  /** The validation errors of the manifests and of the resulting configuration. */
   readonly faults: readonly string[]
-  /** False: they would be refused as a whole, and nothing else is known. True: each faulty object would be refused alone. */
+  /**
+   * False if the configuration would be refused as a whole, so that nothing is predicted. If true, only the objects in `faults`
+   * would be refused.
+   */
   readonly judged: boolean
-  /** Faults of their BGP objects: these would be refused alone, and no address depends on them. */
+  /** New validation errors of the BGP objects. Only those objects would be refused, and no Service's address depends on them. */
   readonly bgpFaults: readonly string[]
   readonly warnings: readonly string[]
-  /** Affected Services; negatively affected ones first, then by name. */
+  /** The affected Services: first those with a problem, then by name. */
   readonly changes: readonly ServiceChange[]
-  /** The number of unaffected ones. */
+  /** The number of Services that are not affected. */
   readonly unchanged: number
-  /** The hold that it would cause, as a sentence. */
+  /** The message of the release hold that the change would cause, if any. */
   readonly hold: string | null
-  /** It causes a hold only if its objects arrive in another order. A warning says so. */
+  /** Set if the change causes a release hold only when its objects arrive in another order. A warning says so too. */
   readonly mayBeHeld?: true
-  /** If it would, these are the changes after the confirmation, compared with the present state. */
+  /** If there is a `hold`, these are the changes after the operator confirms it, compared with the present state. */
   readonly afterConfirmation: readonly ServiceChange[]
   readonly dependsOnOrder: readonly OrderDependence[]
-  /** What the plan could not check, and why. It does not change the exit code. */
+  /** Lists what the plan could not check, and why. This does not affect the exit code. */
   readonly unchecked: readonly string[]
-  /** Only a plan without manifests has it, while MetalLB runs. */
+  /** Present only if the plan has no manifests and MetalLB runs in the cluster. */
   readonly migration?: Migration
 }
 
 export type Manager = 'manifest' | 'Helm' | 'Flux' | 'Argo CD' | 'operator' | 'K3s or RKE2' | 'k0s' | 'other'
 
-/** The installed MetalLB. Null means unknown. */
+/** Describes the installed MetalLB, and how to migrate from it. `version` and `manager` are null if unknown. */
 export interface Migration {
   readonly version: string | null
   readonly manager: Manager | null
-  /** The page and the section that describe the move from it. */
+  /** The page and section of the manual that describe this kind of migration. */
   readonly manual: string
-  /** Their messages are among the report's warnings too. */
+  /** The message of each difference is also among the report's `warnings`. */
   readonly differences: readonly ReportedDifference[]
   readonly steps: readonly Step[]
+  /** The steps of a rollback to MetalLB. */
   readonly stepsBack: readonly Step[]
-  /** Null: there are steps. */
+  /** Explains why no steps could be generated. It is null if there are steps. */
   readonly whyNoSteps: string | null
 }
 
-/** A way in which the installation differs from what Clarion's manifest would leave (docs/reference/migration.md#differences). */
+/** A difference between the installed MetalLB and Clarion's manifest (docs/reference/migration.md#differences). */
 export interface ReportedDifference {
   readonly why: DifferenceReason
   /** BreaksClients makes the plan fail. */
   readonly severity: 'BreaksClients' | 'Warning'
-  /** It says what would happen without the fix. */
+  /** Says what would happen without the fix. */
   readonly message: string
   readonly remedy: string
 }
@@ -87,16 +94,16 @@ export type DifferenceReason =
 
 export interface Step {
   readonly text: string
-  /** Each is one line for a POSIX shell. */
+  /** Each command is one line for a POSIX shell. */
   readonly commands: readonly string[]
 }
 
 /** A Service whose addresses depend on the order in which the controller sees the edits and finishes its writes. */
 export interface OrderDependence {
   readonly service: string
-  /** Its addresses in other orders than the predicted one. */
+  /** The sets of addresses that the Service gets in other orders than the predicted one. */
   readonly otherwise: readonly (readonly string[])[]
-  /** In one of them it gets fewer addresses, or loses one that it is predicted to keep. A warning says so. */
+  /** Whether some order gives the Service fewer addresses, or takes one that it is predicted to keep. That causes a warning. */
   readonly worse: boolean
 }
 
@@ -105,19 +112,26 @@ export interface ServiceChange {
   readonly change: ChangeWord
   readonly from: readonly string[]
   readonly to: readonly string[]
-  /** The answering node, by the rules; null: none, or unknown. */
+  /** The computed owner in layer 2, before and after. Null means none or unknown. */
   readonly node: { readonly from: string | null; readonly to: string | null }
-  /** Whether a node has a BGP route for it, by the rules. */
+  /** Whether some node would send a BGP route for the Service, before and after. */
   readonly routed: { readonly from: boolean; readonly to: boolean }
   /** The reason, if the Service is negatively affected or did not request the change. */
   readonly no: Reason | null
-  /** It makes the plan fail. */
+  /** Any problem makes the plan fail. */
   readonly problem: Problem | null
 }
 
 /**
- * Given: it had no address. Moved: it gets another. Lost: it has none afterwards. Refused: it gets none. Handed: the same address,
- * announced by another node. Widened: more interfaces or nodes may announce it.
+ * Names what happens to a Service:
+ * - Given: it gets its first address, or an additional one.
+ * - Moved: it loses an address, but has another one afterwards.
+ * - Lost: it has no address afterwards.
+ * - Held: it would lose an address, but a release hold stops that.
+ * - Refused: it is new, and gets no address.
+ * - Handed: another node announces its address.
+ * - Widened: more interfaces or nodes may announce its address.
+ * - Silenced: it keeps its address, but nobody announces that.
  */
 export type ChangeWord = 'Given' | 'Moved' | 'Lost' | 'Held' | 'Refused' | 'Handed' | 'Widened' | 'Silenced'
 

@@ -1,21 +1,25 @@
-/** L2Advertisements add up. So one that is meant to prefer a node can undo another one's restriction to a VLAN, or to some nodes. */
+/**
+ * Finds IPs that a change would announce on more interfaces or nodes. L2Advertisements add up, so one that is meant to prefer a
+ * node can undo another one's restriction to a VLAN or to some nodes.
+ */
 import { interfacesOn, type NodeView, type ServiceKey } from '@clarion/core'
 import type { AnnouncedPair } from './announcements.ts'
 import type { Announced } from './elector.ts'
 import { someOf } from './render.ts'
 
-/** For each Service that may be announced in more places after the change, returns words that name these places. */
+/** Maps each Service that may be announced in more places to a phrase such as "by more nodes (n3)". */
 export function findWidenings(
   pairs: ReadonlyMap<ServiceKey, AnnouncedPair>,
   nodes: readonly NodeView[],
 ): ReadonlyMap<ServiceKey, string> {
-  const byAdvertisements = new Map<string, string>() // Thousands of Services have the same ones.
+  // The phrase is cached, because thousands of Services have the same advertisements.
+  const byAdvertisements = new Map<string, string>()
   const widenings = new Map<ServiceKey, string>()
   for (const [key, [was, will]] of pairs) {
     if (was === undefined || will === undefined || was.no !== null) continue
-    const names = [was, will].map(({ advertisements }) => advertisements.map(({ name }) => name)).join(' ')
-    const places = byAdvertisements.get(names) ?? nameNewPlaces(was, will, nodes)
-    byAdvertisements.set(names, places)
+    const cacheKey = [was, will].map(({ advertisements }) => advertisements.map(({ name }) => name)).join(' ')
+    const places = byAdvertisements.get(cacheKey) ?? nameNewPlaces(was, will, nodes)
+    byAdvertisements.set(cacheKey, places)
     if (places !== '') widenings.set(key, places)
   }
   return widenings

@@ -1,4 +1,4 @@
-/** The IP families in manifests of Services. If they are missing, those of the cluster stay. */
+/** Imitates how the API server defaults and validates the IP families of a Service when its manifest is applied. */
 
 import type { ClusterFacts } from '@clarion/cluster'
 import type { FamilyPolicy, ServiceKey, ServiceView } from '@clarion/core'
@@ -6,6 +6,7 @@ import type { Family } from '@clarion/inet'
 import type { Fits, MisfitsOf, V1Service } from '@clarion/kinds'
 import * as z from 'zod'
 
+/** The ipFamilyPolicy and ipFamilies of a manifest as written, before any defaults. */
 export interface WrittenFamilies {
   readonly policy: FamilyPolicy | undefined
   readonly families: readonly Family[]
@@ -24,9 +25,9 @@ const service = z.object({
 export function writtenFamilies(objects: readonly unknown[]): ReadonlyMap<ServiceKey, WrittenFamilies> {
   return new Map(
     objects.flatMap((object): readonly [ServiceKey, WrittenFamilies][] => {
-      const read = service.safeParse(object)
-      if (!read.success) return []
-      const { metadata, spec } = read.data
+      const result = service.safeParse(object)
+      if (!result.success) return []
+      const { metadata, spec } = result.data
       const families = spec.ipFamilies.map((family): Family => (family === 'IPv6' ? 'ipv6' : 'ipv4'))
       return [[`${metadata.namespace}/${metadata.name}`, { policy: spec.ipFamilyPolicy, families }]]
     }),
@@ -35,38 +36,42 @@ export function writtenFamilies(objects: readonly unknown[]): ReadonlyMap<Servic
 
 type Families = Pick<ServiceView, 'familyPolicy' | 'primaryFamily' | 'clusterFamilies'>
 
-/** The families of cluster IPs, the default one first. Empty if unknown: Kubernetes has ServiceCIDRs since 1.33. */
+/**
+ * Returns the families of cluster IPs, the default one first. The list is empty without ServiceCIDRs, as before Kubernetes 1.33.
+ */
 export function familiesOfCluster({ serviceCidrs }: ClusterFacts): readonly Family[] {
   return serviceCidrs?.get('kubernetes')?.map(({ family }) => family) ?? []
 }
 
 /** A new Service gets the cluster's default family, and a second one only if the cluster has two. */
 export function newFamilies(
-  view: Families,
+  manifest: Families,
   written: WrittenFamilies | undefined,
-  ofCluster: readonly Family[],
+  availableFamilies: readonly Family[],
 ): Partial<Families> {
-  if (ofCluster[0] === undefined) return {}
-  const primaryFamily = written?.families[0] ?? ofCluster[0]
-  const second = view.familyPolicy === 'SingleStack' ? [] : ofCluster.filter((family) => family !== primaryFamily)
+  if (availableFamilies[0] === undefined) return {}
+  const primaryFamily = written?.families[0] ?? availableFamilies[0]
+  const second = manifest.familyPolicy === 'SingleStack' ? [] : availableFamilies.filter((family) => family !== primaryFamily)
   return { primaryFamily, clusterFamilies: [primaryFamily, ...second] }
 }
 
-/** An edited Service: the API server adds or removes its second family; the first one stays for good. */
-export function editedFamilies(there: Families, written: WrittenFamilies | undefined, isDualStack: boolean): Families {
-  const { primaryFamily, clusterFamilies } = there
-  const familyPolicy = written?.policy ?? there.familyPolicy
-  if (familyPolicy === there.familyPolicy || clusterFamilies.length === 0) return { familyPolicy, primaryFamily, clusterFamilies }
+/** Returns the families of an edited Service. A new policy can add or remove its second family, but the first never changes. */
+export function editedFamilies(existing: Families, written: WrittenFamilies | undefined, isDualStack: boolean): Families {
+  const { primaryFamily, clusterFamilies } = existing
+  const familyPolicy = written?.policy ?? existing.familyPolicy
+  if (familyPolicy === existing.familyPolicy || clusterFamilies.length === 0)
+    return { familyPolicy, primaryFamily, clusterFamilies }
   if (familyPolicy === 'SingleStack') return { familyPolicy, primaryFamily, clusterFamilies: [primaryFamily] }
   const second: Family = primaryFamily === 'ipv4' ? 'ipv6' : 'ipv4'
-  const gains = familyPolicy === 'RequireDualStack' || isDualStack || written?.families.length === 2
-  return { familyPolicy, primaryFamily, clusterFamilies: gains ? [primaryFamily, second] : clusterFamilies }
+  const becomesDualStack = familyPolicy === 'RequireDualStack' || isDualStack || written?.families.length === 2
+  return { familyPolicy, primaryFamily, clusterFamilies: becomesDualStack ? [primaryFamily, second] : clusterFamilies }
 }
 
-/** The API server refuses it: the first family of an existing Service cannot change. */
-export function refusesFamilies(there: Families, written: WrittenFamilies | undefined): boolean {
+/** Whether the manifest would change the first family of an existing Service, which the API server refuses. */
+export function refusesFamilies(existing: Families, written: WrittenFamilies | undefined): boolean {
   const [first] = written?.families ?? []
-  return first !== undefined && there.clusterFamilies.length > 0 && first !== there.primaryFamily
+  return first !== undefined && existing.clusterFamilies.length > 0 && first !== existing.primaryFamily
 }
 
+/** Fails to compile if the schema disagrees with Kubernetes' type of a Service. */
 export type Misfits = [Fits<MisfitsOf<typeof service, V1Service>>]

@@ -1,4 +1,7 @@
-/** The checks of `doctor` need more than the page follows: workloads, other programs, and the speakers' full states. They are read again and again. */
+/**
+ * Polls the data that the checks of `doctor` need, but that the web UI does not watch: workloads, other programs, and the
+ * speakers' full states. One such reading is an "inspection".
+ */
 
 import { isDeepStrictEqual } from 'node:util'
 import { type Inspection, inspectCluster, listLost, locateInstallation, reachPorts, readStates } from '@clarion/diagnosis'
@@ -7,17 +10,17 @@ import type { CommonOptions } from '../../options.ts'
 import type { Survey } from './view/survey.ts'
 
 const FIRST_PAUSE_MS = 2_000
-const LONGEST_PAUSE_MS = 30_000
-/** A run asks up to a hundred speakers, so the pauses grow quickly. */
-const GROWTH = 4
+const MAX_PAUSE_MS = 30_000
+/** The pauses grow quickly, because each inspection queries up to a hundred speakers. */
+const BACKOFF_FACTOR = 4
 
-/** The installation's pods may have changed since the page was started. */
+/** Makes one inspection. It looks up the installation again, because its pods may have changed since `clarion ui` started. */
 export async function inspectAgain(survey: Survey, options: CommonOptions): Promise<Inspection> {
   const { connection, speakers } = survey
-  const located = { ...options, ...connection.settings, acceptsServiceNamespace: false }
-  const installation = connection.client && (await locateInstallation(connection.client, located)).installation
-  const lost = listLost(speakers.nodes)
-  const { ask } = reachPorts(() => connection.speakers().filter(({ from }) => !lost.includes(from)))
+  const locateOptions = { ...options, ...connection.settings, acceptsServiceNamespace: false }
+  const installation = connection.client && (await locateInstallation(connection.client, locateOptions)).installation
+  const lostNodes = listLost(speakers.nodes)
+  const { ask } = reachPorts(() => connection.speakers().filter(({ from }) => !lostNodes.includes(from)))
   return inspectCluster(
     { ...survey, connection: { ...connection, ...(installation && { installation }) } },
     readStates(await ask('/state')),
@@ -25,40 +28,41 @@ export async function inspectAgain(survey: Survey, options: CommonOptions): Prom
 }
 
 export interface Repeating {
-  /** Runs the work soon, and then often again, if `subject` differs from that of the last call. */
+  /** If `subject` differs from that of the last call, resets the backoff, and cuts a long pause short. */
   notice(subject: unknown): void
   end(): void
 }
 
-/** Runs `work` now, and then with pauses that grow to 30 s. Only one runs at a time. */
+/** Runs `work` now, and then with pauses that grow to 30 s. Runs never overlap. */
 export function repeatCalmly(work: () => Promise<void>, clock: Clock): Repeating {
-  let last: unknown
+  let lastSubject: unknown
   let pauseMs = FIRST_PAUSE_MS
   let isEnded = false
-  let cancel: (() => void) | undefined
+  let cancelTimer: (() => void) | undefined
 
   async function run(): Promise<void> {
-    cancel = undefined
+    cancelTimer = undefined
     await work()
     if (isEnded) return
-    cancel = clock.after(pauseMs, run)
-    pauseMs = Math.min(GROWTH * pauseMs, LONGEST_PAUSE_MS)
+    cancelTimer = clock.after(pauseMs, run)
+    pauseMs = Math.min(BACKOFF_FACTOR * pauseMs, MAX_PAUSE_MS)
   }
 
-  cancel = clock.after(0, run)
+  cancelTimer = clock.after(0, run)
   return {
     notice(subject) {
-      if (isDeepStrictEqual(subject, last)) return
-      last = subject
-      const isLongPause = cancel !== undefined && pauseMs > GROWTH * FIRST_PAUSE_MS
+      if (isDeepStrictEqual(subject, lastSubject)) return
+      lastSubject = subject
+      // `pauseMs` is already the next pause, so this is true if the running pause is longer than the first one.
+      const isLongPause = cancelTimer !== undefined && pauseMs > BACKOFF_FACTOR * FIRST_PAUSE_MS
       pauseMs = FIRST_PAUSE_MS
       if (!isLongPause) return
-      cancel?.()
-      cancel = clock.after(0, run)
+      cancelTimer?.()
+      cancelTimer = clock.after(0, run)
     },
     end() {
       isEnded = true
-      cancel?.()
+      cancelTimer?.()
     },
   }
 }

@@ -1,4 +1,4 @@
-/** The HTTP server of the page. Other users of this machine and other pages in the browser can reach its port, and must learn nothing. */
+/** The HTTP server of the web UI. Other local users and other web pages can reach its port, and must learn nothing from it. */
 import { createHash, randomBytes, timingSafeEqual } from 'node:crypto'
 import { once } from 'node:events'
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http'
@@ -9,6 +9,7 @@ import { type Details, type PageFile, type Route, readRoute, type ServiceTable, 
 
 export interface Site {
   readonly files: ReadonlyMap<string, PageFile>
+  /** Streams the view to one browser tab, as server-sent events. */
   follow(page: Writable): void
   find(text: string): Table
   listServices(route: Route): ServiceTable
@@ -21,7 +22,10 @@ export interface PageServer {
 }
 
 const MAX_CONNECTIONS = 64
-/** Another name for this address would be DNS rebinding. An SSH tunnel may have any port. */
+/**
+ * The allowed Host headers. Any other name could be a DNS rebinding attack. The port is free, because an SSH tunnel may change
+ * it.
+ */
 const OWN_HOST = /^(127\.0\.0\.1|localhost)(:\d+)?$/i
 
 const HEADERS = new Map([
@@ -34,23 +38,26 @@ const HEADERS = new Map([
   ['X-Content-Type-Options', 'nosniff'],
 ])
 
-/** The secret is in the path, because a browser would send a cookie to all other ports of this machine too. */
+/**
+ * Serves the UI on 127.0.0.1, below a random secret path. A cookie would not do, because browsers send it to all ports of a host.
+ */
 export async function servePage(port: number, site: Site): Promise<PageServer> {
   const token = randomBytes(16).toString('hex')
 
-  async function admit(request: IncomingMessage, response: ServerResponse): Promise<void> {
+  async function handleRequest(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const { method, url = '', headers } = request
+    // The URL has the form /SECRET/PATH?QUERY.
     const [, secret = '', path, query] = /^\/(\w+)(?:\/([^?]*))?(?:\?(.*))?$/.exec(url) ?? []
     if (!OWN_HOST.test(headers.host ?? '')) return refuse(response, 421, 'Use the host name 127.0.0.1 or localhost.')
     if (method !== 'GET' && method !== 'HEAD')
       return refuse(response.setHeader('Allow', 'GET, HEAD'), 405, 'The page only reads.')
     if (!isSameSecret(secret, token)) return refuse(response, 404, 'Open the address that clarion ui has printed.')
     if (path === undefined) return void response.writeHead(303, { Location: `/${token}/` }).end()
-    await answer(path, new URLSearchParams(query), site, response)
+    await routeRequest(path, new URLSearchParams(query), site, response)
   }
 
   const server = createServer((request, response) => {
-    admit(request, response.setHeaders(HEADERS)).catch((error: unknown) => refuse(response, 500, String(error)))
+    handleRequest(request, response.setHeaders(HEADERS)).catch((error: unknown) => refuse(response, 500, String(error)))
   })
   server.maxConnections = MAX_CONNECTIONS
   await once(server.listen(port, '127.0.0.1'), 'listening').catch((error: NodeJS.ErrnoException) => {
@@ -64,10 +71,10 @@ export async function servePage(port: number, site: Site): Promise<PageServer> {
   }
 }
 
-async function answer(path: string, query: URLSearchParams, site: Site, response: ServerResponse): Promise<void> {
+async function routeRequest(path: string, query: URLSearchParams, site: Site, response: ServerResponse): Promise<void> {
   const file = site.files.get(path)
   if (file !== undefined) return send(response, 200, file)
-  // For a browser, a page on another port of this machine is `same-site`.
+  // `same-site` is refused too, because browsers send it for a page on another port of this machine.
   const from = response.req.headers['sec-fetch-site']
   if (from === 'cross-site' || from === 'same-site') return refuse(response, 403, 'Only the page itself may read this.')
   if (path === 'events') {
@@ -92,4 +99,5 @@ const refuse = (response: ServerResponse, status: number, message: string): void
   send(response, status, { type: 'text/plain', text: `${message}\n` })
 
 const digest = (text: string): Buffer => createHash('sha256').update(text).digest()
-const isSameSecret = (given: string, secret: string): boolean => timingSafeEqual(digest(given), digest(secret))
+/** Compares in constant time. Both are hashed first, because timingSafeEqual needs equal lengths. */
+const isSameSecret = (candidate: string, secret: string): boolean => timingSafeEqual(digest(candidate), digest(secret))

@@ -1,5 +1,5 @@
 /**
- * `clarion ui`. Node n1 loses power:
+ * `clarion ui` serves the web UI. This example shows how a change reaches the browser when node n1 loses power:
  *
  *     feed/follow-speakers.ts   hears from n2 that it has taken the addresses of n1
  *     view-stream.ts            gathers changes for a moment, and asks for a new view
@@ -32,7 +32,8 @@ export interface UiOptions extends CommonOptions {
 }
 
 /** Serves the page until SIGINT or SIGTERM. */
-export async function runUi(options: UiOptions, say: (text: string) => void): Promise<void> {
+export async function runUi(options: UiOptions, print: (text: string) => void): Promise<void> {
+  // `allocation` and `survey` are caches: a change clears them, and getSurvey computes them again on demand.
   let allocation: Allocation | undefined
   let survey: Survey | undefined
   let inspection: Inspection | undefined
@@ -42,30 +43,33 @@ export async function runUi(options: UiOptions, say: (text: string) => void): Pr
     survey ??= surveyCluster(connection, allocation, feed.report())
     return { ...survey, inspection }
   }
-  const noteChange = (change?: Change): void => {
+  const invalidate = (change?: Change): void => {
     if (change !== undefined && affectsAllocation(change)) allocation = undefined
     survey = undefined
     stream.refresh()
   }
   const inspect = async (): Promise<void> => {
     if (connection.away !== undefined) return
-    // A second installation may have appeared. The page then says that it has not checked everything.
+    // The inspection is refused if, for example, a second installation has appeared. The UI then says that some checks have not
+    // run.
     inspection = await inspectAgain(getSurvey(), options).catch((error: unknown) => {
       if (!(error instanceof CommandRefused)) throw error
       return undefined
     })
     stream.refresh()
   }
-  const stream = createViewStream((last) => {
-    const view = buildView(getSurvey(), last, Date.now())
+  const stream = createViewStream((lastView) => {
+    const view = buildView(getSurvey(), lastView, Date.now())
     inspections ??= repeatCalmly(inspect, backgroundClock)
+    // A new verdict, or a change among the Services without ready pods, triggers an early inspection.
     inspections.notice([view.verdict.title, view.verdict.level, getSurvey().services.idle.map(({ key }) => key)])
-    // While the cluster is away, the needs are those of the last view.
-    return view.needs === last?.needs ? view : { ...view, ...commands.aimAll({ needs: view.needs, verdict: view.verdict }) }
+    // Add --context and the like to suggested commands. While the cluster is unreachable, the last view is reused, which has
+    // them.
+    return view.needs === lastView?.needs ? view : { ...view, ...commands.aimAll({ needs: view.needs, verdict: view.verdict }) }
   }, systemClock)
-  const connection = await followCluster(options, noteChange)
+  const connection = await followCluster(options, invalidate)
   const commands = commandsAt({ ...options, ...connection.settings })
-  const feed = followSpeakers(connection, { onChange: noteChange })
+  const feed = followSpeakers(connection, { onChange: invalidate })
   collectWhenCalm(mainHeap(), backgroundClock)
   try {
     await feed.ready
@@ -78,11 +82,11 @@ export async function runUi(options: UiOptions, say: (text: string) => void): Pr
     })
     const stopped = new Promise((stop) => process.once('SIGINT', stop).once('SIGTERM', stop))
     const fragment = options.view === undefined ? '' : fragmentOf(readRoute(options.view))
-    say(
+    print(
       `The page is at ${server.address}${fragment}\nIf no page opens, paste this address into your browser. Keep it to yourself. Ctrl-C ends the command.\n`,
     )
     if (options.open)
-      openBrowser(server.address + fragment, () => say('No browser could be started: open the address yourself.\n'))
+      openBrowser(server.address + fragment, () => print('No browser could be started: open the address yourself.\n'))
     await stopped
     stream.end()
     server.close()

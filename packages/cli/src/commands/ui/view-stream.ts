@@ -1,27 +1,32 @@
-/** Sends the view to the open pages, as server-sent events. No view is computed while no page is open. */
+/**
+ * Sends the UI's data (the "view") to the open browser tabs ("pages") as server-sent events. Without a page, none is computed.
+ */
 import type { Writable } from 'node:stream'
 import type { Clock } from '@clarion/program'
 import { PING_EVERY_MS, type View } from '@clarion/ui'
 
+/** An update waits at least this long, so that it covers a burst of changes. */
 const GATHER_MS = 100
 const MIN_PAUSE_MS = 400
-/** A cluster that changes all the time takes at most a third of a core. */
+/** The pause after building a view is this many times the build time, so a busy cluster costs at most a third of a core. */
 const PAUSE_PER_WORK = 2
-/** Moves stop being fresh without any change of the cluster. */
+/** The view is rebuilt this often even without changes, so that the highlight of a recent move expires. */
 const REFRESH_EVERY_MS = 60_000
-/** A browser opens six connections to one server, and searches and details need some of them. */
+/**
+ * Beyond this, the oldest tab is disconnected. A browser opens six connections per server, and searches and details need some.
+ */
 const MAX_PAGES = 4
 const MAX_UNSENT_BYTES = 1024 * 1024
 
 export interface ViewStream {
   follow(page: Writable): void
-  /** The view may have changed. */
+  /** Schedules an update, because the view may have changed. */
   refresh(): void
   end(): void
 }
 
 export function createViewStream<V extends object = View>(build: (last: V | undefined) => V, clock: Clock): ViewStream {
-  /** Each page has the fields that it knows, as JSON. */
+  /** For each open page, the JSON of each field as it was last sent. Only changed fields are sent again. */
   const pages = new Map<Writable, Map<string, string>>()
   let view: V | undefined
   let pauseEndsAt = 0
@@ -34,13 +39,13 @@ export function createViewStream<V extends object = View>(build: (last: V | unde
 
   function update(): void {
     cancelUpdate = undefined
-    const begun = clock.now()
-    const isOutdated = begun - pauseEndsAt > 2 * REFRESH_EVERY_MS // No page was open for a while.
+    const startedAt = clock.now()
+    const isOutdated = startedAt - pauseEndsAt > 2 * REFRESH_EVERY_MS // No page was open for a while.
     view = build(isOutdated ? undefined : view)
-    pauseEndsAt = clock.now() + Math.max(MIN_PAUSE_MS, PAUSE_PER_WORK * (clock.now() - begun))
+    pauseEndsAt = clock.now() + Math.max(MIN_PAUSE_MS, PAUSE_PER_WORK * (clock.now() - startedAt))
     const fields = new Map(Object.entries(view).map(([name, value]) => [name, JSON.stringify(value)]))
-    for (const [page, known] of pages) {
-      const changed = Object.entries(view).filter(([name]) => known.get(name) !== fields.get(name))
+    for (const [page, sentFields] of pages) {
+      const changed = Object.entries(view).filter(([name]) => sentFields.get(name) !== fields.get(name))
       pages.set(page, fields)
       sendEvent(page, 'view', Object.fromEntries(changed))
     }
@@ -75,7 +80,7 @@ export function createViewStream<V extends object = View>(build: (last: V | unde
   }
 }
 
-/** A page that does not read loses its connection. It connects again when it wakes up, and gets the whole view. */
+/** Writes one event, or disconnects a page that has stopped reading. It reconnects when it wakes up, and gets the whole view. */
 function sendEvent(page: Writable, event: string, data: object = {}): void {
   if (page.writableLength > MAX_UNSENT_BYTES) page.destroy()
   else page.write(`event: ${event}\ndata: ${JSON.stringify(data)}\n\n`)

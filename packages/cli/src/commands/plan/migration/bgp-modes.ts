@@ -1,4 +1,6 @@
-/** MetalLB's three BGP modes do more than their objects of metallb.io say. The plan names the parts that Clarion lacks. */
+/**
+ * Warns of what MetalLB's BGP mode (native, frr or frr-k8s) does beyond its metallb.io objects, and Clarion would not continue.
+ */
 
 import type { BgpObjects } from '@clarion/core'
 import { type FrrConfiguration, type InstalledProgram, readFrrConfigurations } from '@clarion/diagnosis'
@@ -21,6 +23,7 @@ export async function checkBgpMode(speaker: InstalledProgram, bgp: BgpObjects | 
   }
 }
 
+/** In the mode frr, the ConfigMap bgpextras can add raw FRR configuration. */
 async function checkExtras(client: ApiClient, namespace: string): Promise<Caveats> {
   const answer = await client.request({ method: 'GET', path: `/api/v1/namespaces/${namespace}/configmaps/bgpextras` })
   if (answer.ok) return { warnings: warnOfExtras(answer.body), unchecked: [] }
@@ -28,11 +31,11 @@ async function checkExtras(client: ApiClient, namespace: string): Promise<Caveat
 }
 
 function warnOfPreference({ advertisements, peers }: BgpObjects): readonly string[] {
-  const internal = peers.filter(({ spec }) => spec.myASN === spec.peerASN)
+  const ibgpPeers = peers.filter(({ spec }) => spec.myASN === spec.peerASN)
   const why =
     "MetalLB's native mode sends preference 0 to internal peers and Clarion 100, so the first moved node would draw all traffic"
   return advertisements
-    .filter(({ spec }) => !spec.localPref && internal.some(({ name }) => spec.peers.length === 0 || spec.peers.includes(name)))
+    .filter(({ spec }) => !spec.localPref && ibgpPeers.some(({ name }) => spec.peers.length === 0 || spec.peers.includes(name)))
     .map(({ name }) => `BGPAdvertisement/${name}: set spec.localPref before you move: ${why}`)
 }
 
@@ -45,18 +48,19 @@ function warnOfExtras(body: unknown): readonly string[] {
 }
 
 async function checkFrrK8s(client: ApiClient): Promise<Caveats> {
-  const all = await readFrrConfigurations(client)
-  if ('failure' in all) return { warnings: [], unchecked: [`FRRConfigurations: ${all.failure}`] }
-  const { generated = [], handwritten = [] } = Object.groupBy(all, ({ node }) =>
+  const configurations = await readFrrConfigurations(client)
+  if ('failure' in configurations) return { warnings: [], unchecked: [`FRRConfigurations: ${configurations.failure}`] }
+  // MetalLB generates one FRRConfiguration for each node.
+  const { generated = [], handwritten = [] } = Object.groupBy(configurations, ({ node }) =>
     node === undefined ? 'handwritten' : 'generated',
   )
-  const ofMetalLB = new Set(generated.flatMap(({ routers }) => routers))
-  const rivals = handwritten.filter(({ routers }) => routers.some((router) => ofMetalLB.has(router)))
+  const metalLBRouters = new Set(generated.flatMap(({ routers }) => routers))
+  const withSameRouters = handwritten.filter(({ routers }) => routers.some((router) => metalLBRouters.has(router)))
   const warnings = [
-    ...(ofMetalLB.size > 0 ? [FROZEN_ROUTES] : []),
+    ...(metalLBRouters.size > 0 ? [FROZEN_ROUTES] : []),
     ...warnOfEach(handwritten, 'not written by MetalLB, so Clarion does not replace these sessions and routes'),
     ...warnOfEach(
-      rivals,
+      withSameRouters,
       'remove the routers of your BGPPeers from it first, or frr-k8s keeps their sessions, and the hand-over stops at a node without routes',
     ),
   ]
@@ -69,4 +73,5 @@ const warnOfEach = (configurations: readonly FrrConfiguration[], text: string): 
 const FROZEN_ROUTES =
   'frr-k8s keeps its sessions and its last routes after the rollout, until the steps hand them over (docs/reference/migration.md#frr-k8s)'
 
+/** Fails to compile if the schema disagrees with Kubernetes' type of a ConfigMap. */
 export type Misfits = [Fits<MisfitsOf<typeof extras, V1ConfigMap>>]

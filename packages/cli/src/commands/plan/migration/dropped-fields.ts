@@ -12,9 +12,9 @@ import { someOf } from '../render.ts'
 import type { Caveats } from './bgp-modes.ts'
 
 const GROUP = 'metallb.io'
-/** The operator's own object configures no Service. */
+/** The resource of MetalLB's operator. It is skipped, because it configures the installation and no Service. */
 const OPERATOR_PLURAL = 'metallbs'
-const CRDS_AT = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions'
+const CRDS_PATH = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions'
 
 const discoveredGroup = z.object({ versions: z.array(z.object({ version: z.string() })) })
 const discoveredKinds = z.object({ resources: z.array(z.object({ name: z.string(), kind: z.string() })) })
@@ -34,9 +34,9 @@ export async function checkDroppedFields(client: Pick<ApiClient, 'request'>, nam
     return isPlainObject(answer.body) ? answer.body : {}
   }
   const list = async (version: string, plural: string): Promise<readonly unknown[]> => {
-    const found = await readObjects(client, `/apis/${GROUP}/${version}/namespaces/${namespace}/${plural}`)
-    if ('failure' in found) throw new NotRead(found.failure)
-    return found.objects
+    const result = await readObjects(client, `/apis/${GROUP}/${version}/namespaces/${namespace}/${plural}`)
+    if ('failure' in result) throw new NotRead(result.failure)
+    return result.objects
   }
   try {
     const warnings = await Promise.all((await discoverKinds(read)).map((served) => warnOfKind(served, read, list)))
@@ -67,21 +67,22 @@ async function warnOfKind({ kind, plural, versions }: ServedKind, read: Read, li
   const ours = DEFINITIONS.find((definition) => definition.group === GROUP && definition.plural === plural)
   if (ours === undefined) {
     // An object without a spec only reports a status.
-    const configuring = (await list(versions[0] ?? '', plural)).filter((object) => usesField(object, 'spec.*'))
-    return warn(configuring, 'Clarion does not read this kind')
+    const withSpec = (await list(versions[0] ?? '', plural)).filter((object) => usesField(object, 'spec.*'))
+    return warn(withSpec, 'Clarion does not read this kind')
   }
-  const comparison = compareCrd(await read(`${CRDS_AT}/${plural}.${GROUP}`), crdObject(ours))
-  const unknown = typeof comparison === 'string' ? [] : comparison.unknownFields
+  const comparison = compareCrd(await read(`${CRDS_PATH}/${plural}.${GROUP}`), crdObject(ours))
+  // Each entry is a version that Clarion lacks, or a version and a field: "v1beta1 spec.foo".
+  const unknownPaths = typeof comparison === 'string' ? [] : comparison.unknownFields
   const warnings: string[] = []
   for (const version of versions) {
-    // Clarion writes each status again.
-    const fields = unknown.filter((path) => path.startsWith(`${version} `) && !path.startsWith(`${version} status`))
-    if (fields.length === 0 && !unknown.includes(version)) continue
+    // A dropped status field does no harm, because Clarion rewrites the status.
+    const fields = unknownPaths.filter((path) => path.startsWith(`${version} `) && !path.startsWith(`${version} status`))
+    if (fields.length === 0 && !unknownPaths.includes(version)) continue
     const objects = await list(version, plural)
-    if (unknown.includes(version)) warnings.push(...warn(objects, `Clarion's CRDs do not have the version ${version}`))
+    if (unknownPaths.includes(version)) warnings.push(...warn(objects, `Clarion's CRDs do not have the version ${version}`))
     for (const field of fields.map((path) => path.slice(version.length + 1))) {
-      const users = objects.filter((object) => usesField(object, field))
-      warnings.push(...warn(users, `Clarion's CRDs do not have ${field}, so the migration would drop it`))
+      const objectsWithField = objects.filter((object) => usesField(object, field))
+      warnings.push(...warn(objectsWithField, `Clarion's CRDs do not have ${field}, so the migration would drop it`))
     }
   }
   return warnings

@@ -1,4 +1,4 @@
-/** What stays on Services when another load balancer is removed: its own writes, and the annotations that were meant for it. */
+/** Warns of the finalizers, labels and annotations that a former load balancer leaves on Services. */
 
 import { readObjects } from '@clarion/diagnosis'
 import type { Fits, MisfitsOf, V1Service } from '@clarion/kinds'
@@ -39,19 +39,22 @@ const LEFTOVERS: readonly (readonly [isOn: (metadata: Service['metadata']) => bo
   ],
 ]
 
-/** Services of another class still belong to their load balancer. */
+/** Checks only the Services of `lbClass`, because those of another class still belong to their own load balancer. */
 export async function checkLeftovers(client: ApiClient, lbClass: string | undefined): Promise<Caveats> {
-  const found = await readObjects(client, '/api/v1/services', 'spec.type=LoadBalancer')
-  if ('failure' in found)
-    return { warnings: [], unchecked: [`what other load balancers have left on Services: ${found.failure}`] }
-  const ours = found.objects
+  const result = await readObjects(client, '/api/v1/services', 'spec.type=LoadBalancer')
+  if ('failure' in result)
+    return { warnings: [], unchecked: [`what other load balancers have left on Services: ${result.failure}`] }
+  const ourServices = result.objects
     .map((object) => service.parse(object))
     .filter(({ spec }) => spec.loadBalancerClass === (lbClass || undefined))
-  const left = ours.flatMap((ourService) =>
+  const leftovers = ourServices.flatMap((ourService) =>
     findLeftovers(ourService).map((text) => ({ key: `${ourService.metadata.namespace}/${ourService.metadata.name}`, text })),
   )
-  const byText = [...Map.groupBy(left, ({ text }) => text)]
-  return { warnings: byText.map(([text, on]) => `Service ${someOf(on.map(({ key }) => key))}: ${text}`), unchecked: [] }
+  const byText = [...Map.groupBy(leftovers, ({ text }) => text)]
+  return {
+    warnings: byText.map(([text, affected]) => `Service ${someOf(affected.map(({ key }) => key))}: ${text}`),
+    unchecked: [],
+  }
 }
 
 function findLeftovers({ metadata, spec }: Service): readonly string[] {
@@ -62,4 +65,5 @@ function findLeftovers({ metadata, spec }: Service): readonly string[] {
   ]
 }
 
+/** Fails to compile if the schema disagrees with Kubernetes' type of a Service. */
 export type Misfits = [Fits<MisfitsOf<typeof service, V1Service>>]

@@ -1,4 +1,7 @@
-/** The way from MetalLB depends on its version, and on the tool that has installed it. */
+/**
+ * Plans the migration from MetalLB, which depends on its version and on the tool that has installed it. installed/ compares the
+ * workloads, source/ finds what that tool would delete, and steps/ writes the commands.
+ */
 import type { ConfigObjects } from '@clarion/core'
 import { type ClusterConnection, estimateMemoryMib } from '@clarion/diagnosis'
 import { CommandRefused } from '@clarion/program'
@@ -15,7 +18,7 @@ import type { StepOptions } from './steps/commands.ts'
 import { listSteps } from './steps/steps.ts'
 
 const OTHER_INSTALLATIONS = 'docs/from-metallb.md#migrate-other-installations'
-const SECTIONS: Readonly<Record<Manager, string>> = {
+const MANUAL_SECTIONS: Readonly<Record<Manager, string>> = {
   manifest: 'docs/from-metallb.md#migrate-a-manifest-installation',
   Helm: 'docs/from-metallb.md#migrate-a-helm-release',
   Flux: 'docs/from-metallb.md#migrate-with-flux-or-argo-cd',
@@ -35,6 +38,7 @@ interface FoundMetalLB {
   readonly inventory: Inventory
   readonly image: string
   readonly version: string | null
+  /** One message for each kind of object that could not be read. */
   readonly unread: readonly string[]
 }
 
@@ -46,17 +50,17 @@ async function findMetalLB(connection: ClusterConnection): Promise<FoundMetalLB 
   const base = viewBase()
   const { live, unread } = await readInstalled(client, pod.namespace, base)
   const workload = findWorkload(live, pod.role)
-  // During a move, the workload has Clarion's version already.
-  const label = workload?.isClarion ? undefined : workload?.object.metadata.labels['app.kubernetes.io/version']
-  const compared = compareInstalled(live, base, pods, estimateMemoryMib(facts))
-  const inventory = await readInventory(client, compared)
-  const { frrK8s, unread: unreadOfFrrK8s } = await readFrrK8s(client, compared, inventory, connection)
-  const running = pods.map(({ role }) => role)
+  // During the rollout, the workload's label already has Clarion's version.
+  const versionLabel = workload?.isClarion ? undefined : workload?.object.metadata.labels['app.kubernetes.io/version']
+  const comparison = compareInstalled(live, base, pods, estimateMemoryMib(facts))
+  const inventory = await readInventory(client, comparison)
+  const { frrK8s, unread: unreadOfFrrK8s } = await readFrrK8s(client, comparison, inventory, connection)
+  const runningRoles = pods.map(({ role }) => role)
   return {
-    comparison: compareSets(compared, inventory, running, frrK8s),
+    comparison: compareSets(comparison, inventory, runningRoles, frrK8s),
     inventory,
     image: pod.image,
-    version: readVersion(pod.image, label),
+    version: readVersion(pod.image, versionLabel),
     unread: [...unread, ...unreadOfFrrK8s],
   }
 }
@@ -65,12 +69,12 @@ export async function findMigration(
   connection: ClusterConnection,
   options: StepOptions,
 ): Promise<(Caveats & { readonly migration: Migration }) | undefined> {
-  const found = await findMetalLB(connection)
-  if (found === undefined) return undefined
-  const { comparison, image, version, unread } = found
+  const metalLB = await findMetalLB(connection)
+  if (metalLB === undefined) return undefined
+  const { comparison, image, version, unread } = metalLB
   const manager = comparison.owner?.manager ?? null
   const differences = comparison.differences.map(({ why, severity, message, remedy }) => ({ why, severity, message, remedy }))
-  const whyNoSteps = findObstacle(found)
+  const whyNoSteps = findObstacle(metalLB)
   const steps = whyNoSteps === null ? listSteps(comparison, options) : { steps: [], stepsBack: [] }
   return {
     migration: { version, manager, manual: chooseSection(version, manager, image), differences, ...steps, whyNoSteps },
@@ -80,7 +84,7 @@ export async function findMigration(
     ],
     unchecked: [
       ...unread,
-      ...listUnchecked(found.inventory),
+      ...listUnchecked(metalLB.inventory),
       ...(manager === null && unread.length === 0 ? ['how MetalLB was installed: its pod has no workload'] : []),
       ...(version === null
         ? [`MetalLB's version, because its image names none; the newest tested one is ${TESTED_METALLB}`]
@@ -103,18 +107,21 @@ function listUnchecked({ source, helm, unread }: Inventory): readonly string[] {
 
 /** Returns the comparison from which the kustomization and the snapshot are made, or refuses if they would be wrong. */
 export async function compareForFiles(connection: ClusterConnection): Promise<SourceChange> {
-  const found = await findMetalLB(connection)
-  if (found === undefined) throw new CommandRefused('No pod of MetalLB was found, so there is nothing to migrate.')
-  const obstacle = findObstacle(found)
+  const metalLB = await findMetalLB(connection)
+  if (metalLB === undefined) throw new CommandRefused('No pod of MetalLB was found, so there is nothing to migrate.')
+  const obstacle = findObstacle(metalLB)
   if (obstacle !== null)
-    throw new CommandRefused([`This file cannot be made, because ${obstacle}.`, ...found.unread].join('\n  '))
-  if (found.comparison.release === undefined) return found.comparison
-  throw new CommandRefused(`MetalLB comes from a chart, and would keep running beside a kustomization: follow ${SECTIONS.Helm}`)
+    throw new CommandRefused([`This file cannot be made, because ${obstacle}.`, ...metalLB.unread].join('\n  '))
+  if (metalLB.comparison.release === undefined) return metalLB.comparison
+  throw new CommandRefused(
+    `MetalLB comes from a chart, and would keep running beside a kustomization: follow ${MANUAL_SECTIONS.Helm}`,
+  )
 }
 
+/** Returns why no steps or files can be generated, or null if they can. */
 function findObstacle({ comparison: { live, owner }, version, unread }: FoundMetalLB): string | null {
-  const moved = live.workloads.find(({ isClarion }) => isClarion)
-  if (moved !== undefined) return `${nameOf(moved.object)} already runs Clarion`
+  const migrated = live.workloads.find(({ isClarion }) => isClarion)
+  if (migrated !== undefined) return `${nameOf(migrated.object)} already runs Clarion`
   if (isConfiguredByConfigMap(version)) return `MetalLB ${version} is too old for a rolling update`
   if (unread.length > 0) return "some of MetalLB's objects could not be read (docs/reference/migration.md#permissions)"
   return owner === undefined ? "MetalLB's pods have no Deployment or DaemonSet" : null
@@ -123,7 +130,10 @@ function findObstacle({ comparison: { live, owner }, version, unread }: FoundMet
 const warnOfVersion = (version: string): string =>
   `MetalLB ${version} is newer than ${TESTED_METALLB}, the newest version that this release of Clarion is tested with: use a newer Clarion, or try the migration on a spare cluster first`
 
-/** Beside MetalLB's speakers, Clarion's ignore preferences (metallb-compatibility.md#election). A MetalLB that knows the field follows it. */
+/**
+ * While MetalLB's speakers still run, Clarion's ignore preferredNodeSelectors (metallb-compatibility.md#election). A MetalLB that
+ * knows the field follows it, so the two would elect different owners.
+ */
 export function warnOfPreferredNodes({ l2Advertisements }: ConfigObjects): readonly string[] {
   return l2Advertisements
     .filter(({ spec }) => spec.preferredNodeSelectors?.length)
@@ -133,17 +143,21 @@ export function warnOfPreferredNodes({ l2Advertisements }: ConfigObjects): reado
     )
 }
 
-/** Values can pin an older image than the chart's. But a tag that does not begin with 0 can be the version of a distribution. */
-export function readVersion(image: string, label = ''): string | null {
-  const ofTag = /:v?(\d+\.\d+\.\d+)/.exec(image)?.[1]
-  const ofChart = /^v?(\d+\.\d+\.\d+)/.exec(label)?.[1]
-  return ofTag?.startsWith('0.') ? ofTag : (ofChart ?? ofTag ?? null)
+/**
+ * Returns MetalLB's version. The image's tag wins over the chart's label, because Helm values can pin an older image. But the
+ * label wins over a tag that does not begin with 0, which may be the version of a distribution.
+ */
+export function readVersion(image: string, versionLabel = ''): string | null {
+  const tagVersion = /:v?(\d+\.\d+\.\d+)/.exec(image)?.[1]
+  const chartVersion = /^v?(\d+\.\d+\.\d+)/.exec(versionLabel)?.[1]
+  return tagVersion?.startsWith('0.') ? tagVersion : (chartVersion ?? tagVersion ?? null)
 }
 
+/** MetalLB is configured by a ConfigMap up to 0.12. */
 const isConfiguredByConfigMap = (version: string | null): boolean => /^0\.(\d|1[0-2])\./.test(version ?? '')
 
 function chooseSection(version: string | null, manager: Manager | null, image: string): string {
   if (isConfiguredByConfigMap(version)) return 'docs/reference/other-load-balancers.md#migrate-from-another-load-balancer'
   if (image.includes('bitnami')) return OTHER_INSTALLATIONS
-  return manager === null ? 'docs/from-metallb.md' : SECTIONS[manager]
+  return manager === null ? 'docs/from-metallb.md' : MANUAL_SECTIONS[manager]
 }

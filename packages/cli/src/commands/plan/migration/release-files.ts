@@ -10,14 +10,14 @@ export interface ReleaseFile {
 }
 
 export interface ReleaseFiles {
-  /** The resource of the kustomization. */
+  /** The file or folder that the generated kustomization lists under `resources`. */
   readonly manifest: ReleaseFile
   readonly chart: ReleaseFile
   /** The image that the manifest names, if that is known. */
   readonly imageInManifest: string | undefined
-  /** The image to use instead, unless the user names one. */
+  /** The image that replaces `imageInManifest`, unless the user passes --image. */
   readonly defaultImage: string | undefined
-  /** The URL of the folder that has the missing files. */
+  /** The URL of the folder from which missing files can be downloaded. */
   readonly url: string | undefined
 }
 
@@ -28,18 +28,18 @@ const CHART = `metallb-${VERSION}.tgz`
 export function findReleaseFiles(folder = '.', publication = PUBLICATION): ReleaseFiles {
   const exists = (path: string) => existsSync(join(folder, path))
   const readImage = (path: string) => /^ +image: ([\w./:@-]+)$/m.exec(readFileSync(join(folder, path), 'utf8'))?.[1]
-  function find(subfolder: string, name: string, otherwise = `./${name}`): ReleaseFile {
+  function findFile(subfolder: string, name: string, fallbackPath = `./${name}`): ReleaseFile {
     const path = [`./${name}`, `./${subfolder}/${name}`, `release/${subfolder}/${name}`].find(exists)
-    return { path: path ?? otherwise, isMissing: path === undefined }
+    return { path: path ?? fallbackPath, isMissing: path === undefined }
   }
   const url = publication?.files
-  // The user's own repository can have a folder kustomize/base too.
+  // These two files identify a checkout of Clarion. The folder alone would not, because a user's repository may have it too.
   if (exists(`${BASE}/speaker.yaml`) && exists(`${BASE}/name-references.yaml`)) {
-    const chart = find('charts', CHART, url === undefined ? `release/charts/${CHART}` : undefined)
+    const chart = findFile('charts', CHART, url === undefined ? `release/charts/${CHART}` : undefined)
     const imageInManifest = readImage(`${BASE}/speaker.yaml`)
     return { manifest: { path: BASE, isMissing: false }, chart, imageInManifest, defaultImage: publication?.image, url }
   }
-  const manifest = find('manifests', MANIFEST)
+  const manifest = findFile('manifests', MANIFEST)
   const imageInManifest = manifest.isMissing ? publication?.image : readImage(manifest.path)
-  return { manifest, chart: find('charts', CHART), imageInManifest, defaultImage: undefined, url }
+  return { manifest, chart: findFile('charts', CHART), imageInManifest, defaultImage: undefined, url }
 }

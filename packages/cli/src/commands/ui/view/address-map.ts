@@ -1,25 +1,30 @@
-/** The address plan on the page: a grid for a small pool, stretches for a large one, and the details of one address or reservation. */
+/**
+ * Prepares the UI's map of a pool. A small pool gets a grid with a cell per address. A large one gets a table of "stretches",
+ * which are consecutive addresses in the same state.
+ */
 import { addressesOfStretch, type PlannedAddress, type PoolPlan, type PoolView, type Stretch } from '@clarion/core'
 import { type AddressRow, describeRow, listTeams, rangeText, toAddressRow } from '@clarion/diagnosis'
 import { type Cell, formatCount, type PoolRow, STATE_WORDS, type Table } from '@clarion/ui'
 import { code, link, plain, soft, tabulate } from './cells.ts'
 
 export const FAMILY_NAMES = { ipv4: 'IPv4', ipv6: 'IPv6' }
-const LARGEST_GRID = 256
+const MAX_GRID_ADDRESSES = 256
 const MAX_STRETCHES = 6
 const MAX_RANGES = 3
 
+/** Returns one row per IP family, with counts and a map. */
 export const mapPool = (plan: PoolPlan): readonly PoolRow[] => describePool(plan, true)
+/** Returns one row per IP family, with counts only. */
 export const countPool = (plan: PoolPlan): readonly PoolRow[] => describePool(plan, false)
 
 function describePool({ view: pool, ranges, counts }: PoolPlan, hasMap: boolean): readonly PoolRow[] {
   return Array.from(counts, ([family, count]) => {
-    const own = ranges.filter((range) => range.family === family)
-    const stretches = hasMap ? own.flatMap((range) => range.stretches) : []
-    const isSmall = Object.values(count).reduce((sum, n) => sum + n) <= LARGEST_GRID
+    const familyRanges = ranges.filter((range) => range.family === family)
+    const stretches = hasMap ? familyRanges.flatMap((range) => range.stretches) : []
+    const isSmall = Object.values(count).reduce((sum, n) => sum + n) <= MAX_GRID_ADDRESSES
     const teams = listTeams(pool)
     const about = [
-      own
+      familyRanges
         .map(({ written }, i) => (i < MAX_RANGES ? written : '…'))
         .slice(0, MAX_RANGES + 1)
         .join(', '),
@@ -53,10 +58,10 @@ function describePool({ view: pool, ranges, counts }: PoolPlan, hasMap: boolean)
 function joinUsed(stretches: readonly Stretch[]): readonly Stretch[] {
   const joined: Stretch[] = []
   for (const next of stretches) {
-    const before = joined.at(-1)
-    const follows = before?.state === 'used' && next.state === 'used' && before.last + 1n === next.first
-    if (!follows || before.reservation !== next.reservation) joined.push(next)
-    else joined[joined.length - 1] = { ...before, last: next.last, size: before.size + 1n }
+    const previous = joined.at(-1)
+    const follows = previous?.state === 'used' && next.state === 'used' && previous.last + 1n === next.first
+    if (!follows || previous.reservation !== next.reservation) joined.push(next)
+    else joined[joined.length - 1] = { ...previous, last: next.last, size: previous.size + 1n }
   }
   return joined
 }
@@ -65,7 +70,7 @@ export function tabulateStretches(title: string, pool: PoolView | undefined, str
   return tabulate(title, stretches, (stretch) => describeStretch({ pool, stretch }), max)
 }
 
-/** The addresses of a used stretch are a link to its holders. */
+/** Returns the table row of a stretch. Used addresses link to the details that list their Services. */
 function describeStretch(entry: PlannedAddress): readonly Cell[] {
   const row = toAddressRow(entry)
   const addresses = row.state === 'used' ? link('address', rangeText(row)) : code(rangeText(row))
@@ -79,7 +84,7 @@ function describeHolders(row: AddressRow): Cell {
   return { ...link('service', service), ...((row.count !== 1 || sharers.length > 0) && { after: 'and others' }) }
 }
 
-/** "excluded, reservation printers" */
+/** Returns a phrase such as "excluded, reservation printers". */
 export function describeAddressUse(entry: PlannedAddress): string {
   const row = toAddressRow(entry)
   return [STATE_WORDS[row.state], describeRow(row)].filter((part) => part !== '').join(', ')

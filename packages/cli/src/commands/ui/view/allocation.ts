@@ -1,4 +1,7 @@
-/** The part of the view that the controller's rules give. It takes the most time, so it is kept until its own facts change. */
+/**
+ * Computes the UI's data on assigned addresses, pools, reservations and quotas, by the controller's rules. This is the slowest
+ * part of the view, so ui.ts caches it until a change `affectsAllocation`.
+ */
 
 import type { Change, ClusterFacts } from '@clarion/cluster'
 import { type AddressIndex, few, heldByReservation, quotaStatus, reservationStatusIn } from '@clarion/core'
@@ -16,23 +19,23 @@ import { countPool, FAMILY_NAMES } from './address-map.ts'
 import { bad, code, link, plain, soft, tabulate } from './cells.ts'
 
 export interface Allocation extends Assignments {
-  /** The pools are undefined if they cannot be counted. */
+  /** This is undefined if the configuration is invalid, or if objects that the counts need cannot be read. */
   readonly pools: (PoolSurvey & { readonly rows: readonly PoolRow[] }) | undefined
   readonly reservations: Table
   readonly quotas: Table
 }
 
-const ONLY_ANNOUNCING: readonly Change['kind'][] = ['endpoints', 'announced', 'readiness', 'speakers', 'sessions']
-const MAX_CONSTRAINTS = 20
+const ANNOUNCEMENT_CHANGES: readonly Change['kind'][] = ['endpoints', 'announced', 'readiness', 'speakers', 'sessions']
+const MAX_TABLE_ROWS = 20
 
-export const affectsAllocation = ({ kind }: Change): boolean => !ONLY_ANNOUNCING.includes(kind)
+export const affectsAllocation = ({ kind }: Change): boolean => !ANNOUNCEMENT_CHANGES.includes(kind)
 
 export function surveyAllocation(connection: LiveConnection): Allocation {
   const { facts } = connection
-  const decided = decideCluster(connection)
-  const { config, index } = decided
-  const assignments = listAssignments(connection, decided)
-  const pools = config === undefined || assignments.isBlind ? undefined : surveyPools(connection, [], decided)
+  const decisions = decideCluster(connection)
+  const { config, index } = decisions
+  const assignments = listAssignments(connection, decisions)
+  const pools = config === undefined || assignments.isBlind ? undefined : surveyPools(connection, [], decisions)
   return {
     ...assignments,
     pools: pools && { ...pools, rows: pools.plan.pools.flatMap(countPool) },
@@ -47,9 +50,10 @@ function tabulateReservations(index: AddressIndex, { services }: ClusterFacts): 
     const { name, mode, entries } = reservation
     const facts = { held: held.get(reservation) ?? [], services, unchosen: undefined, now: Date.now() }
     const { heldBy, conditions } = reservationStatusIn(index, reservation, facts)
+    // Ready is bad when it is False, and every other condition when it is True.
     const fault = conditions.find(({ type, status }) => status === (type === 'Ready' ? 'False' : 'True'))
-    const whom = mode === 'Exclude' ? 'excluded' : `for ${few(listReservedFor(reservation), ', ') || 'no Service'}`
-    const use = heldBy === undefined ? whom : `${whom}; used by ${heldBy}`
+    const purpose = mode === 'Exclude' ? 'excluded' : `for ${few(listReservedFor(reservation), ', ') || 'no Service'}`
+    const use = heldBy === undefined ? purpose : `${purpose}; used by ${heldBy}`
     return [
       link('reservation', name),
       code(
@@ -64,7 +68,7 @@ function tabulateReservations(index: AddressIndex, { services }: ClusterFacts): 
   return tabulateBadFirst('Reservations', rows)
 }
 
-/** A quota for each namespace is shown with the namespace that has the most addresses. */
+/** Lists the usage of each quota. A quota that applies per namespace shows the namespace with the most addresses. */
 function tabulateQuotas({ constraints }: AddressIndex): Table {
   const rows = constraints.quotas.flatMap((quota) => {
     const { used } = quotaStatus(quota, constraints.counts.usedOf(quota))
@@ -92,6 +96,6 @@ function tabulateBadFirst(title: string, rows: Table['rows']): Table {
     title,
     rows.toSorted((a, b) => isBad(b) - isBad(a)),
     (row) => row,
-    MAX_CONSTRAINTS,
+    MAX_TABLE_ROWS,
   )
 }

@@ -1,4 +1,4 @@
-/** Turns a survey into the view. Its size does not grow with the number of Services. */
+/** Builds the data of the UI's main page from the cluster's state. Its size does not grow with the number of Services. */
 
 import {
   describeCause,
@@ -46,26 +46,26 @@ const MAX_ADDRESSES_ON_CARD = 12
 const CARDS_IN_ROW = 3
 const ZONE_LABEL = 'topology.kubernetes.io/zone'
 
-/** `last` is the view before. It stays on the page, in grey, while nothing newer can be known. */
-export function buildView(survey: Survey, last: View | undefined, now: number): View {
+/** While the API server is unreachable, this returns `lastView`, marked as "not live", which the page shows in grey. */
+export function buildView(survey: Survey, lastView: View | undefined, now: number): View {
   const { connection, allocation, speakers } = survey
-  const found = listFindings(survey)
-  const [warnings, doubts] = [listWarnings(survey, found), findDoubts(survey)]
+  const findings = listFindings(survey)
+  const [warnings, doubts] = [listWarnings(survey, findings), findDoubts(survey)]
   const moves = speakers.moves.slice(0, MAX_MOVES)
-  const verdict = evaluateCluster(survey, listHeadlines(survey, found), warnings, doubts)
-  const untested = survey.services.announced.length === 0 ? '' : ' No connection was tested: clarion doctor does that.'
+  const verdict = evaluateCluster(survey, listHeadlines(survey, findings), warnings, doubts)
+  const untestedNote = survey.services.announced.length === 0 ? '' : ' No connection was tested: clarion doctor does that.'
   const view: View = {
     revision: now,
     cluster: connection.place,
     pace: connection.polled.size > 0 ? 'every 10 s' : 'live',
-    verdict: { ...verdict, more: verdict.more + untested },
-    needs: [...listProblems(found), warnings, doubts].flatMap(listNeeds),
+    verdict: { ...verdict, more: verdict.more + untestedNote },
+    needs: [...listProblems(findings), warnings, doubts].flatMap(listNeeds),
     moves: moves.map((move) => describeMove(move, now)),
     movesSince: (speakers.moves.length > MAX_MOVES ? null : speakers.movesSince) ?? moves.at(-1)?.at ?? null,
     limits: speakers.notes,
-    nodes: listNodes(survey, findNodeStates(found), now),
+    nodes: listNodes(survey, findNodeStates(findings), now),
     routed: { ...tabulateRouted(survey), rest: { state: 'announced by BGP' } },
-    pools: listPools(survey) ?? last?.pools ?? [],
+    pools: listPools(survey) ?? lastView?.pools ?? [],
     arePoolsOld: allocation.pools === undefined,
     reservations: allocation.reservations,
     quotas: allocation.quotas,
@@ -74,10 +74,13 @@ export function buildView(survey: Survey, last: View | undefined, now: number): 
   if (connection.away === undefined) return view
   const since = new Date(connection.answeredAt ?? now).toISOString()
   const more = `${connection.away} The page shows the last known state.`
-  return { ...(last ?? view), pace: 'not live', verdict: { level: 'unknown', title: 'Not known since', since, more } }
+  return { ...(lastView ?? view), pace: 'not live', verdict: { level: 'unknown', title: 'Not known since', since, more } }
 }
 
-/** Green needs proof: every kind is read, the speakers answer now, and the checks that `doctor` shares have run. */
+/**
+ * Chooses the page's headline. It is green only if the needed kinds were read, the checks have run, and the speakers answer now,
+ * or another program announces.
+ */
 function evaluateCluster(
   { connection, allocation, speakers, services, inspection }: Survey,
   headlines: readonly string[],
@@ -86,18 +89,28 @@ function evaluateCluster(
 ): Verdict {
   const isUnchecked = allocation.isBlind || (headlines.length === 0 && services.unanswered.length > 0)
   if (isUnchecked) return { level: 'unknown', title: 'Not known', more: 'Objects that the verdict needs cannot be read.' }
-  const sum = sumUpServices(services.announced.length, allocation.services.length, speakers.isLive)
-  const idle = services.idle.length === 0 ? '' : ` ${countOf(services.idle.length, 'Service has', 'Services have')} no ready pod.`
-  if (headlines.length > 0) return { level: 'bad', title: `${headlines.slice(0, MAX_HEADLINES).join('. ')}.`, more: `${sum}.` }
+  const summary = sumUpServices(services.announced.length, allocation.services.length, speakers.isLive)
+  const idleNote =
+    services.idle.length === 0 ? '' : ` ${countOf(services.idle.length, 'Service has', 'Services have')} no ready pod.`
+  if (headlines.length > 0)
+    return { level: 'bad', title: `${headlines.slice(0, MAX_HEADLINES).join('. ')}.`, more: `${summary}.` }
   const isInspected = inspection !== undefined && services.idle.every(({ key }) => inspection.workloads.has(key))
-  if (!isInspected) return { level: 'unknown', title: sum, more: `Some checks have not run yet.${idle}` }
-  if (warnings.length > 0) return { level: 'unknown', title: sum, more: `Something may need attention.${idle}` }
+  if (!isInspected) return { level: 'unknown', title: summary, more: `Some checks have not run yet.${idleNote}` }
+  if (warnings.length > 0) return { level: 'unknown', title: summary, more: `Something may need attention.${idleNote}` }
   if (hasOtherAnnouncer(connection) && doubts.length === 0)
-    return { level: 'well', title: 'No Service waits for an address', more: `Another program announces the addresses.${idle}` }
+    return {
+      level: 'well',
+      title: 'No Service waits for an address',
+      more: `Another program announces the addresses.${idleNote}`,
+    }
   if (!speakers.isLive)
-    return { level: 'unknown', title: sum, more: `No speaker can be asked, so this is their last report to the cluster.${idle}` }
-  if (doubts.length > 0) return { level: 'unknown', title: sum, more: `A part of the cluster cannot be checked.${idle}` }
-  return { level: 'well', title: sum, more: `Nothing waits.${idle}` }
+    return {
+      level: 'unknown',
+      title: summary,
+      more: `No speaker can be asked, so this is their last report to the cluster.${idleNote}`,
+    }
+  if (doubts.length > 0) return { level: 'unknown', title: summary, more: `A part of the cluster cannot be checked.${idleNote}` }
+  return { level: 'well', title: summary, more: `Nothing waits.${idleNote}` }
 }
 
 function sumUpServices(announced: number, all: number, isLive: boolean): string {
@@ -108,7 +121,10 @@ function sumUpServices(announced: number, all: number, isLive: boolean): string 
   return isLive ? `${subject} ${isOne ? 'is' : 'are'} announced` : `${subject} ${isOne ? 'is' : 'are'} reported as announced`
 }
 
-/** A flood of one kind must not push the other kinds off the page. */
+/**
+ * Turns the troubles of one kind into entries of "Needs attention". Surplus entries are merged into one, so that they cannot push
+ * other kinds off the page.
+ */
 function listNeeds(troubles: readonly Trouble[]): readonly Need[] {
   const needs = groupTroubles(troubles)
   if (needs.length <= MAX_NEEDS_OF_A_KIND) return needs
@@ -120,17 +136,17 @@ function listNeeds(troubles: readonly Trouble[]): readonly Need[] {
 }
 
 function listNodes({ connection, speakers }: Survey, states: ReadonlyMap<string, string>, now: number): readonly NodeCard[] {
-  const owned = Map.groupBy(speakers.owners, nodeWithTraffic)
-  const peered = Map.groupBy(speakers.sessions, ({ node }) => node)
+  const ownersByNode = Map.groupBy(speakers.owners, nodeWithTraffic)
+  const sessionsByNode = Map.groupBy(speakers.sessions, ({ node }) => node)
   const reports = new Map(speakers.nodes.map((node) => [node.name, node]))
-  const names = [...new Set([...reports.keys(), ...owned.keys()])].filter((name) => name !== null)
-  const fresh = speakers.moves.filter((move) => isFresh(move, now))
+  const names = [...new Set([...reports.keys(), ...ownersByNode.keys()])].filter((name) => name !== null)
+  const recentMoves = speakers.moves.filter((move) => isFresh(move, now))
   // More rows of cards get fewer addresses each, so that all nodes stay on the first screen.
   const maxAddresses = MAX_ADDRESSES_ON_CARD / Math.ceil(names.length / CARDS_IN_ROW)
   return names.sort(compare).map((name) => {
     const report = reports.get(name)
-    const sessions = peered.get(name)
-    const byAddress = Map.groupBy(owned.get(name) ?? [], ({ address }) => address)
+    const sessions = sessionsByNode.get(name)
+    const byAddress = Map.groupBy(ownersByNode.get(name) ?? [], ({ address }) => address)
     return {
       name,
       zone: connection.facts.nodes.get(name)?.labels.get(ZONE_LABEL) ?? null,
@@ -140,7 +156,7 @@ function listNodes({ connection, speakers }: Survey, states: ReadonlyMap<string,
       trouble: states.get(name) ?? null,
       sessions: sessions === undefined ? null : countSessions(sessions),
       count: byAddress.size,
-      rows: names.length > MAX_CARDS ? [] : listAddresses(name, byAddress, fresh).slice(0, maxAddresses),
+      rows: names.length > MAX_CARDS ? [] : listAddresses(name, byAddress, recentMoves).slice(0, maxAddresses),
     }
   })
 }
@@ -151,13 +167,13 @@ function describeLinks({ links, standIns }: NodeReport): string {
   return used.length > MAX_NAMED ? countOf(used.length, 'interface') : used.join(', ')
 }
 
-/** The addresses that came from another node stand first. */
+/** Lists a node's addresses, first those that have recently moved there. */
 function listAddresses(
   node: string,
   byAddress: ReadonlyMap<string, readonly OwnerReport[]>,
-  fresh: readonly Move[],
+  recentMoves: readonly Move[],
 ): readonly AddressRow[] {
-  const arrivals = fresh.toReversed().flatMap(({ addresses }) => addresses.filter(({ to }) => to === node))
+  const arrivals = recentMoves.toReversed().flatMap(({ addresses }) => addresses.filter(({ to }) => to === node))
   const cameFrom = new Map(arrivals.map(({ address, from }) => [address, from]))
   return Array.from(byAddress, ([address, owners]) => ({
     address,

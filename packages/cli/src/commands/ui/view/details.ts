@@ -1,4 +1,4 @@
-/** Everything about one subject, from the reports of `explain`, `owners`, `pools` and `peers`. */
+/** Builds the UI's details dialog for one "subject": a Service, node, pool, BGP peer, move, address or reservation. */
 import { lookUpAddress, parseSpan, spansWithin } from '@clarion/core'
 import {
   describeStanding,
@@ -36,20 +36,21 @@ interface Description {
   readonly troubles?: readonly Trouble[]
   readonly pools?: readonly PoolRow[]
   readonly tables?: readonly Table[]
+  /** The arguments of the clarion command that shows the same in a terminal. */
   readonly command?: readonly string[]
 }
 
-/** Open details are fetched again with each change, so only the owners and a few others are asked. */
-const MAX_ASKED = 4
-/** A slow speaker must not keep the details empty. Its ServiceL2Status speaks for it. */
-const ANSWER_WITHIN_MS = 2_000
+/** An open dialog is fetched again after each change, so it queries only this many speakers, the Service's owners first. */
+const MAX_QUERIED_SPEAKERS = 4
+/** A slow speaker must not delay the dialog for longer. Its ServiceL2Status is used instead. */
+const SPEAKER_TIMEOUT_MS = 2_000
 
 const DESCRIBERS = {
   service: describeService,
   node: describeNode,
   pool: describePool,
   peer: describePeer,
-  move: describeMoved,
+  move: describeMoveById,
   address: describeAddress,
   reservation: describeReservation,
 }
@@ -88,23 +89,24 @@ async function describeOrRefuse({ kind, name }: Subject, survey: Survey): Promis
 async function describeService(key: string, survey: Survey): Promise<Description> {
   const { connection, speakers } = survey
   const owners = new Set(speakers.owners.filter(({ service }) => service === key).map(({ node }) => node))
-  const unheard = new Set([
+  const unreachable = new Set([
     ...speakers.silent.map(({ from }) => from),
     ...speakers.nodes.filter(({ lost }) => lost).map(({ name }) => name),
   ])
-  const asked = connection
+  const speakersToQuery = connection
     .speakers()
-    .filter(({ from }) => !unheard.has(from))
+    .filter(({ from }) => !unreachable.has(from))
     .sort((a, b) => Number(owners.has(b.from)) - Number(owners.has(a.from)))
-    .slice(0, MAX_ASKED)
+    .slice(0, MAX_QUERIED_SPEAKERS)
   const at = new Date().toISOString()
-  const known = joinEvidence(survey, survey.inspection)
-  const view = connection.facts.services.get(key)
+  const evidence = joinEvidence(survey, survey.inspection)
+  const service = connection.facts.services.get(key)
   const [explanation, backends] = await Promise.all([
-    explainService(key, { ...connection, ...reachPorts(() => asked, ANSWER_WITHIN_MS) }, at, { known }),
-    tabulateBackends(view, survey),
+    explainService(key, { ...connection, ...reachPorts(() => speakersToQuery, SPEAKER_TIMEOUT_MS) }, at, { known: evidence }),
+    tabulateBackends(service, survey),
   ])
-  const about = view && `Ports: ${describePorts(view)}. externalTrafficPolicy: ${view.onlyLocalEndpoints ? 'Local' : 'Cluster'}.`
+  const about =
+    service && `Ports: ${describePorts(service)}. externalTrafficPolicy: ${service.onlyLocalEndpoints ? 'Local' : 'Cluster'}.`
   const troubles = listReasons(explanation)
   const notes = [...new Set([...explanation.notes, ...explanation.announcement.notes])]
   const reasons = [...troubles.map(({ message }) => message), ...notes.flatMap((note) => note.split('. Fix: ', 1))]
@@ -116,7 +118,7 @@ async function describeService(key: string, survey: Survey): Promise<Description
   }
 }
 
-/** A verdict quotes its reason, which the details show beside it with the fix. */
+/** Removes a reason from the verdict's sentence, because the dialog shows that reason separately, with its fix. */
 const omitReason = (verdict: string, reason: string): string =>
   verdict.replace(`: ${reason}.`, '.').replace(`, but ${reason};`, ';')
 
@@ -153,7 +155,7 @@ function tabulateExplanation(
     tabulate(from !== 'computed' ? 'Announced by' : 'Expected owner: no speaker answered', owners, (owner) => [
       code(owner.address),
       owner.node === null ? bad('nobody') : link('node', owner.node),
-      describeHolding(owner),
+      describeOwnership(owner),
     ]),
     ...backends,
     tabulate('Who may announce it, in this order', candidates, (candidate) => [
@@ -171,7 +173,7 @@ function tabulateExplanation(
   ]
 }
 
-function describeHolding(owner: OwnerPart): Cell {
+function describeOwnership(owner: OwnerPart): Cell {
   const on = owner.interfaces.length === 0 ? [] : `on ${owner.interfaces.join(', ')}`
   return soft([on, describeTakeover(owner) ?? []].flat().join(', '))
 }
@@ -190,7 +192,7 @@ function describeNode(name: string, { connection, speakers }: Survey): Descripti
       node?.version ? `Its speaker has version ${node.version}.` : 'This page does not hear its speaker.',
     ],
     tables: [
-      tabulate('Announces', owned, (owner) => [code(owner.address), link('service', owner.service), describeHolding(owner)]),
+      tabulate('Announces', owned, (owner) => [code(owner.address), link('service', owner.service), describeOwnership(owner)]),
       tabulateSessions(
         speakers.sessions.filter((session) => session.node === name),
         'peer',
@@ -205,7 +207,7 @@ function describeNode(name: string, { connection, speakers }: Survey): Descripti
   }
 }
 
-/** Throws the sentence of `clarion addresses` if the pools cannot be counted. */
+/** Returns the address plan. If none is cached, surveyPools runs again to throw its refusal, which the dialog then shows. */
 const planOf = ({ connection, allocation }: Survey) => (allocation.pools ?? surveyPools(connection, [], allocation)).plan
 
 function describePool(name: string, survey: Survey): Description {
@@ -222,24 +224,24 @@ function describeRange(text: string, survey: Survey): Description {
     const used = inside.filter(({ state }) => state === 'used')
     return tabulateStretches(`Used in pool ${view.name}`, view, used)
   })
-  const found = tables.filter(({ rows }) => rows.length > 0)
-  if (found.length === 0) return { notes: ['No Service has an address of a pool in this range.'] }
-  return { tables: found, command: ['addresses', '--state', 'used'] }
+  const filledTables = tables.filter(({ rows }) => rows.length > 0)
+  if (filledTables.length === 0) return { notes: ['No Service has an address of a pool in this range.'] }
+  return { tables: filledTables, command: ['addresses', '--state', 'used'] }
 }
 
 function describeAddress(text: string, survey: Survey): Description {
   const ip = parseIp(text)
   if (ip === undefined) return describeRange(text, survey)
-  const found = lookUpAddress(planOf(survey), ip)
-  if (found === undefined) return { notes: ['No pool and no Service has this address.'] }
-  const { services, reservation } = found.stretch
+  const entry = lookUpAddress(planOf(survey), ip)
+  if (entry === undefined) return { notes: ['No pool and no Service has this address.'] }
+  const { services, reservation } = entry.stretch
   const links = [
-    ...(found.pool === undefined ? [] : [[plain('Pool'), link('pool', found.pool.name)]]),
+    ...(entry.pool === undefined ? [] : [[plain('Pool'), link('pool', entry.pool.name)]]),
     ...(reservation === undefined ? [] : [[plain('Reservation'), link('reservation', reservation.name)]]),
     ...services.map((key) => [plain('Service'), link('service', key)]),
   ]
   return {
-    notes: [`It is ${describeAddressUse(found)}.`],
+    notes: [`It is ${describeAddressUse(entry)}.`],
     tables: [tabulate('Belongs to', links, (row) => row)],
     command: ['explain', text],
   }
@@ -249,16 +251,16 @@ function describeReservation(name: string, survey: Survey): Description {
   const entries = listStretches({ plan: planOf(survey) }).filter(({ stretch }) => stretch.reservation?.name === name)
   const reservation = survey.allocation.pools?.index.constraints.reserved.get(name)
   if (reservation === undefined) return { notes: ['There is no reservation of this name.'] }
-  const whom = listReservedFor(reservation)
+  const beneficiaries = listReservedFor(reservation)
   return {
-    notes: [whom.length === 0 ? 'No Service gets its addresses.' : `It is for ${whom.join(', ')}.`],
+    notes: [beneficiaries.length === 0 ? 'No Service gets its addresses.' : `It is for ${beneficiaries.join(', ')}.`],
     tables: Array.from(
       Map.groupBy(entries, ({ pool }) => pool),
-      ([pool, some]) =>
+      ([pool, poolEntries]) =>
         tabulateStretches(
           pool ? `In pool ${pool.name}` : 'In no pool',
           pool,
-          some.map(({ stretch }) => stretch),
+          poolEntries.map(({ stretch }) => stretch),
         ),
     ),
     command: ['addresses'],
@@ -282,7 +284,7 @@ function tabulateSessions(sessions: readonly PeerSession[], by: 'node' | 'peer')
 
 const UNTIMED = 'The speakers have not timed this move, so its outage is not known.'
 
-function describeMoved(id: string, { speakers }: Survey): Description {
+function describeMoveById(id: string, { speakers }: Survey): Description {
   const move = speakers.moves.find((candidate) => candidate.id === id)
   if (move === undefined) return { title: 'Move', notes: ['This move is not in the history any more.'] }
   const { what, to } = describeMove(move, Date.now())

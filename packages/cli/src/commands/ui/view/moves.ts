@@ -1,6 +1,7 @@
 import { type Move, nameNodes } from '@clarion/diagnosis'
 import { countOf, type MoveRow } from '@clarion/ui'
 
+/** The UI highlights a move of addresses between nodes for this long. */
 const FRESH_MS = 10 * 60_000
 
 export const isFresh = ({ at }: Move, now: number): boolean => now - Date.parse(at) < FRESH_MS

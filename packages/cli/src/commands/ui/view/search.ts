@@ -8,25 +8,28 @@ import type { Survey } from './survey.ts'
 
 const MAX_HITS = 50
 
-/** Finds the text in names and addresses, and as a port or a state. Enter opens the first hit, so 192.0.2.1 comes before 192.0.2.10. */
+/**
+ * Searches names and addresses for the text, and Services also by port and state. The best hit comes first, because Enter opens
+ * it.
+ */
 export function findSubjects(text: string, survey: Survey): Table {
   const { allocation, speakers } = survey
-  const word = text.trim().toLowerCase()
-  const has = (name: string) => word !== '' && name.includes(word)
+  const query = text.trim().toLowerCase()
+  const matches = (name: string) => query !== '' && name.includes(query)
   const named = (kind: Subject['kind'], names: readonly string[], what: Cell) =>
-    [...new Set(names)].filter(has).map((name) => [link(kind, name), plain(''), what])
-  const ip = parseIp(word)
+    [...new Set(names)].filter(matches).map((name) => [link(kind, name), plain(''), what])
+  const ip = parseIp(query)
   const planned = ip && allocation.pools && lookUpAddress(allocation.pools.plan, ip)
   const reservations = [...(allocation.pools?.index.constraints.reserved.all() ?? [])]
-  const state = SERVICE_STATES.find((known) => known.toLowerCase() === word)
+  const state = SERVICE_STATES.find((known) => known.toLowerCase() === query)
   const all = listServices(survey)
-  const byName = all.filter(({ view }) => has(view.key) || view.ips.some((address) => has(address) || address === ip))
-  const byPort = all.filter(({ view }) => hasPort(view, word))
+  const byName = all.filter(({ view }) => matches(view.key) || view.ips.some((address) => matches(address) || address === ip))
+  const byPort = all.filter(({ view }) => hasPort(view, query))
   const services = new Set([...byPort, ...all.filter((service) => service.state === state), ...byName])
-  const rest = state !== undefined ? { state } : byPort.length > byName.length ? { port: word } : { text: word }
+  const rest = state !== undefined ? { state } : byPort.length > byName.length ? { port: query } : { text: query }
   const rows = [
     ...(planned?.pool !== undefined && planned.stretch.state !== 'used'
-      ? [[link('address', word), link('pool', planned.pool.name), soft(describeAddressUse(planned))]]
+      ? [[link('address', query), link('pool', planned.pool.name), soft(describeAddressUse(planned))]]
       : []),
     ...named(
       'node',
@@ -34,11 +37,11 @@ export function findSubjects(text: string, survey: Survey): Table {
       soft('node'),
     ),
     ...(allocation.pools?.plan.pools ?? [])
-      .filter(({ view }) => [view.name, ...view.written].some(has))
+      .filter(({ view }) => [view.name, ...view.written].some(matches))
       .map(({ view }) => [link('pool', view.name), code(few(view.written, ', ')), soft('pool')]),
     ...reservations
       .map(({ name, entries }) => ({ name, ranges: entries.map(({ written }) => written) }))
-      .filter(({ name, ranges }) => [name, ...ranges].some(has))
+      .filter(({ name, ranges }) => [name, ...ranges].some(matches))
       .map(({ name, ranges }) => [link('reservation', name), code(few(ranges, ', ')), soft('reservation')]),
     ...named(
       'peer',
@@ -50,7 +53,7 @@ export function findSubjects(text: string, survey: Survey): Table {
   const rank = ([name, address]: readonly Cell[]) =>
     Math.max(
       ...[name?.text, ...(name?.kind === 'service' ? (address?.text.split(', ') ?? []) : [])].map(
-        (cellText) => Number(cellText === word) + Number(cellText?.endsWith(word)),
+        (cellText) => Number(cellText === query) + Number(cellText?.endsWith(query)),
       ),
     )
   const title = rows.length === 0 ? 'Nothing has this name, address or port.' : `${formatCount(rows.length)} found`

@@ -10,32 +10,35 @@ import { nodeWithTraffic, type Survey } from './survey.ts'
 export interface ListedService {
   readonly view: ServiceView
   readonly state: ServiceState
-  /** It is empty without an address, or if no pool has the address. */
+  /** The pool of the Service's first address. It is empty if there is no address, or no pool has it. */
   readonly pool: string
-  /** The node that announces it, or else its state. */
+  /** The cell of the column "Node": the announcing node, or else the Service's state. */
   readonly owner: Cell
 }
 
 const MAX_PORTS = 6
-const AFTER_IPV4 = 2n ** 32n
+const IPV6_SORT_OFFSET = 2n ** 32n
 
 export function listServices({ allocation, speakers, services, inspection }: Survey): readonly ListedService[] {
+  // The list is reversed, so that the first owner of each Service wins.
   const owners = new Map(speakers.owners.toReversed().map((owner) => [owner.service, owner]))
-  const list = (view: ServiceView, state: ServiceState, owner: Cell): ListedService => {
+  const toListed = (view: ServiceView, state: ServiceState, owner: Cell): ListedService => {
     const [ip] = view.ips
     return { view, state, owner, pool: (ip && allocation.pools?.index.poolAt(ip)?.name) ?? '' }
   }
   const listAnnounced = (view: ServiceView): ListedService => {
     const owner = owners.get(view.key)
-    if (owner?.from === 'bgp') return list(view, 'announced by BGP', soft('by BGP'))
+    if (owner?.from === 'bgp') return toListed(view, 'announced by BGP', soft('by BGP'))
     const node = owner && nodeWithTraffic(owner)
-    return list(view, 'announced by a node', node ? link('node', node) : soft('none'))
+    return toListed(view, 'announced by a node', node ? link('node', node) : soft('none'))
   }
   const isScaledDown = ({ key }: ServiceView) => inspection?.workloads.get(key)?.is === 'scaled to zero'
   return [
-    ...services.waiting.map((view) => list(view, 'pending', plain(''))),
-    ...services.unanswered.map((view) => list(view, 'not announced', bad('not announced'))),
-    ...services.idle.map((view) => list(view, 'no ready pod', isScaledDown(view) ? soft('scaled to zero') : bad('no ready pod'))),
+    ...services.waiting.map((view) => toListed(view, 'pending', plain(''))),
+    ...services.unanswered.map((view) => toListed(view, 'not announced', bad('not announced'))),
+    ...services.idle.map((view) =>
+      toListed(view, 'no ready pod', isScaledDown(view) ? soft('scaled to zero') : bad('no ready pod')),
+    ),
     ...services.announced.map(listAnnounced),
   ]
 }
@@ -45,10 +48,10 @@ export function tabulateServices(route: Route, survey: Survey): ServiceTable {
   const { deadNodes } = joinEvidence(survey, survey.inspection)
   const countPods: CountPods = (view) => describePods(view, survey, deadNodes)
   const sign = route.isDescending ? -1 : 1
-  const shown = all
-    .filter(passes(route))
-    .map((service) => ({ service, rank: RANKS[route.sort](service, countPods) }))
-    .sort((a, b) => sign * compareRanks(a.rank, b.rank) || (a.service.view.key < b.service.view.key ? -1 : 1))
+  const sorted = all
+    .filter(matchesFilter(route))
+    .map((service) => ({ service, rank: SORT_KEYS[route.sort](service, countPods) }))
+    .sort((a, b) => sign * compareSortKeys(a.rank, b.rank) || (a.service.view.key < b.service.view.key ? -1 : 1))
   const toRow = ({ view, pool, owner }: ListedService): readonly Cell[] => [
     link('service', view.key),
     describeIps(view),
@@ -59,7 +62,7 @@ export function tabulateServices(route: Route, survey: Survey): ServiceTable {
     owner,
   ]
   return {
-    ...tabulatePage('Services', shown, ({ service }) => toRow(service), route.page),
+    ...tabulatePage('Services', sorted, ({ service }) => toRow(service), route.page),
     all: all.length,
     namespaces: countValues(all.map(({ view }) => view.namespace)),
     pools: countValues(all.map(({ pool }) => pool)),
@@ -67,7 +70,7 @@ export function tabulateServices(route: Route, survey: Survey): ServiceTable {
   }
 }
 
-function passes({ text, namespace, inPool, state, port }: ServiceFilter): (service: ListedService) => boolean {
+function matchesFilter({ text, namespace, inPool, state, port }: ServiceFilter): (service: ListedService) => boolean {
   const [part, wantedPort] = [text.trim().toLowerCase(), port.trim()]
   return (service) =>
     (namespace === '' || service.view.namespace === namespace) &&
@@ -77,23 +80,23 @@ function passes({ text, namespace, inPool, state, port }: ServiceFilter): (servi
     (service.view.key.includes(part) || service.view.ips.some((ip) => ip.includes(part)))
 }
 
-/** `wanted` is a number, a protocol, or both with a slash between them. */
+/** Whether the Service has a port that matches `wanted`, such as `53`, `udp` or `53/UDP`. */
 export function hasPort({ ports }: ServiceView, wanted: string): boolean {
   const parts = wanted.toUpperCase().split('/').filter(Boolean)
   return parts.length > 0 && ports.some((port) => parts.every((part) => port.split('/').includes(part)))
 }
 
 type CountPods = (view: ServiceView) => Cell
-type Rank = string | bigint
+type SortKey = string | bigint
 
-const RANKS: Readonly<Record<ServiceColumn, (service: ListedService, countPods: CountPods) => Rank>> = {
+const SORT_KEYS: Readonly<Record<ServiceColumn, (service: ListedService, countPods: CountPods) => SortKey>> = {
   Service: ({ view }) => view.key,
   // Pending Services come first, and IPv6 last.
   'External IP': ({
     view: {
       ips: [ip],
     },
-  }) => (ip === undefined ? -1n : ipToInt(ip) + (familyOf(ip) === 'ipv6' ? AFTER_IPV4 : 0n)),
+  }) => (ip === undefined ? -1n : ipToInt(ip) + (familyOf(ip) === 'ipv6' ? IPV6_SORT_OFFSET : 0n)),
   Ports: ({ view }) => describePorts(view),
   Pool: ({ pool }) => pool,
   'Ready pods': ({ view }, countPods) => countPods(view).text,
@@ -101,7 +104,7 @@ const RANKS: Readonly<Record<ServiceColumn, (service: ListedService, countPods: 
   Node: ({ owner }) => owner.text,
 }
 
-function compareRanks(a: Rank, b: Rank): number {
+function compareSortKeys(a: SortKey, b: SortKey): number {
   if (a === b) return 0
   if (typeof a === 'string' && typeof b === 'string') return compare(a, b)
   return a < b ? -1 : 1
@@ -112,21 +115,22 @@ const countValues = (values: readonly string[]): readonly Choice[] =>
     .filter(({ value }) => value !== '')
     .sort((a, b) => compare(a.value, b.value))
 
+/** Counts the ready pods. If Kubernetes still lists some on dead nodes, the cell is red and reads like "2 of 3". */
 function describePods(view: ServiceView, { connection: { facts, unread } }: Survey, deadNodes: ReadonlySet<string>): Cell {
   if (unread.has('EndpointSlice')) return plain('unknown')
   const slices = facts.endpoints.get(view.key) ?? []
-  const [{ count, nodes }, believed] = [countReadyPods(view, slices, deadNodes), countReadyPods(view, slices)]
+  const [{ count, nodes }, withDeadNodes] = [countReadyPods(view, slices, deadNodes), countReadyPods(view, slices)]
   const text = count?.toString() ?? (nodes.length === 0 ? 'external' : `on ${countOf(nodes.length, 'node')}`)
-  if (nodes.length === believed.nodes.length) return plain(text)
-  return bad(believed.count === null ? text : `${text} of ${believed.count}`)
+  if (nodes.length === withDeadNodes.nodes.length) return plain(text)
+  return bad(withDeadNodes.count === null ? text : `${text} of ${withDeadNodes.count}`)
 }
 
 const describePolicy = ({ onlyLocalEndpoints }: ServiceView): string => (onlyLocalEndpoints ? 'Local' : 'Cluster')
 
 export const describeIps = ({ ips }: ServiceView): Cell => (ips.length === 0 ? bad('pending') : code(ips.join(', ')))
 
-/** kubectl writes a port as `80/TCP`. */
+/** Lists the first ports as kubectl writes them, `80/TCP`. A ServiceView has them as `TCP/80`. */
 export function describePorts({ ports }: ServiceView): string {
-  const some = ports.slice(0, MAX_PORTS).map((port) => port.replace(/(.*)\/(.*)/, '$2/$1'))
-  return `${some.sort(compare).join(', ')}${ports.length > MAX_PORTS ? ` and ${ports.length - MAX_PORTS} more` : ''}`
+  const shownPorts = ports.slice(0, MAX_PORTS).map((port) => port.replace(/(.*)\/(.*)/, '$2/$1'))
+  return `${shownPorts.sort(compare).join(', ')}${ports.length > MAX_PORTS ? ` and ${ports.length - MAX_PORTS} more` : ''}`
 }

@@ -1,4 +1,7 @@
-/** Everything that is known at one moment. The view, the search and the details are read from it. */
+/**
+ * A survey is everything that the UI knows of the cluster at one moment. The main page, the search and the details are built from
+ * it.
+ */
 import {
   groupServices,
   type Inspection,
@@ -10,7 +13,10 @@ import {
 import type { Allocation } from './allocation.ts'
 
 export interface Survey {
-  /** It is undefined until the first one has ended. */
+  /**
+   * The polled data for the checks (../inspection.ts). It is undefined before the first poll ends, and after one that was
+   * refused.
+   */
   readonly inspection?: Inspection | undefined
   readonly connection: LiveConnection
   readonly allocation: Allocation
@@ -22,5 +28,8 @@ export function surveyCluster(connection: LiveConnection, allocation: Allocation
   return { connection, allocation, speakers, services: groupServices(connection, allocation.services, speakers.owners) }
 }
 
-/** The node that gets the traffic: a stand-in answers with the MAC of another node. */
+/**
+ * Returns the node that receives the traffic. While its speaker restarts, another node may answer ARP for it, with its MAC
+ * address.
+ */
 export const nodeWithTraffic = ({ node, standsInFor }: OwnerReport): string | null => standsInFor ?? node

@@ -1,4 +1,4 @@
-/** Arranges the findings for "Needs attention", and adds the things that the page cannot see. */
+/** Turns the findings of the checks into the UI's list "Needs attention", and adds "doubts": data that the UI cannot read. */
 
 import type { Unread } from '@clarion/cluster'
 import {
@@ -29,39 +29,46 @@ export interface Trouble {
 
 export const listFindings = (survey: Survey): readonly Found[] => runChecks(joinEvidence(survey, survey.inspection))
 
-/** The state of each node about which a check has something to say. Its first finding counts, because that explains the others. */
-export const findNodeStates = (found: readonly Found[]): ReadonlyMap<string, string> =>
-  new Map(found.toReversed().flatMap(({ is, name, state }) => (is === 'node' && name && state ? [[name, state]] : [])))
+/**
+ * Maps each node with a finding to its state, such as "link down". Its first finding wins, because that explains the later ones.
+ */
+export const findNodeStates = (findings: readonly Found[]): ReadonlyMap<string, string> =>
+  new Map(
+    findings
+      .toReversed()
+      .flatMap(({ is: subjectKind, name, state }) => (subjectKind === 'node' && name && state ? [[name, state]] : [])),
+  )
 
-/** The sentences of the verdict, the most urgent first. */
-export function listHeadlines(survey: Survey, found: readonly Found[]): readonly string[] {
-  const byKind = [...Map.groupBy(found.filter(isProblem), ({ kind }) => kind)]
+/** Returns a sentence for the page's headline for each kind of problem, the most urgent first. */
+export function listHeadlines(survey: Survey, findings: readonly Found[]): readonly string[] {
+  const byKind = [...Map.groupBy(findings.filter(isProblem), ({ kind }) => kind)]
   return URGENCIES.flatMap((wanted) =>
     byKind.flatMap(([kind, problems]) => {
-      const [urgency, write] = CHECKS[kind].headline ?? ['risk', () => `The check ${CHECKS[kind].check} fails`]
-      return urgency === wanted ? write(problems, survey) : []
+      const [urgency, writeHeadline] = CHECKS[kind].headline ?? ['risk', () => `The check ${CHECKS[kind].check} fails`]
+      return urgency === wanted ? writeHeadline(problems, survey) : []
     }),
   )
 }
 
-/** Each group has the problems of one kind, and follows the group of its cause. */
-export const listProblems = (found: readonly Found[]): readonly (readonly Trouble[])[] =>
-  arrangeByCause(found.filter(isProblem)).map((group) => group.map(showTrouble))
+/** Groups the problems by kind. A group comes after the group that causes it. */
+export const listProblems = (findings: readonly Found[]): readonly (readonly Trouble[])[] =>
+  arrangeByCause(findings.filter(isProblem)).map((group) => group.map(toTrouble))
 
-function showTrouble({
+function toTrouble({
   kind,
   name = CHECKS[kind].check,
-  is,
+  is: subjectKind,
   state = '',
   since = null,
   message,
-  remedy: own,
+  remedy: ownRemedy,
   causes: [cause],
 }: Found): Trouble {
-  const whole = cause ? `solve its cause first: ${cause.name}, ${cause.state}` : (own ?? '')
-  const [remedy = '', command] = kind === 'held-release' ? whole.split(/ (?=kubectl )/) : [whole]
+  const fullRemedy = cause ? `solve its cause first: ${cause.name}, ${cause.state}` : (ownRemedy ?? '')
+  // The remedy of a release hold ends in a kubectl command, which is split off so that the UI can offer to copy it.
+  const [remedy = '', command] = kind === 'held-release' ? fullRemedy.split(/ (?=kubectl )/) : [fullRemedy]
   return {
-    name: is === undefined ? plain(name) : is === 'address' ? code(name) : link(is, name),
+    name: subjectKind === undefined ? plain(name) : subjectKind === 'address' ? code(name) : link(subjectKind, name),
     state: since === null ? state : `${state}${kind === 'waiting' ? ', age' : ' for'}`,
     since,
     message,
@@ -70,33 +77,38 @@ function showTrouble({
   }
 }
 
-/** The findings that are no problems, and yet have a fix. A workload that was not read yet is left out. */
-export const listWarnings = ({ inspection }: Survey, found: readonly Found[]): readonly Trouble[] =>
-  found
+/**
+ * Lists the findings that are no problems, but have a fix. A Service without ready pods is omitted until its workload was read.
+ */
+export const listWarnings = ({ inspection }: Survey, findings: readonly Found[]): readonly Trouble[] =>
+  findings
     .filter(
       (finding) =>
         !isProblem(finding) &&
         finding.remedy !== null &&
         (finding.kind !== 'idle' || inspection?.workloads.has(finding.name ?? '')),
     )
-    .map(showTrouble)
+    .map(toTrouble)
 
 const bindRole = (role: string): string => `bind the role ${role} to your account: docs/command-line.md#rights has the commands`
 
-/** The things that the page cannot see. The role clarion-view omits BGPPeers on purpose, and sessions are known without them. */
+/**
+ * Lists what the UI cannot read. Of the BGP kinds only BGPAdvertisements count: the role clarion-view omits BGPPeers on purpose,
+ * and the sessions are known without them.
+ */
 export function findDoubts(survey: Survey): readonly Trouble[] {
   const { unread, client, lease } = survey.connection
-  const kinds = [...unread.values()].filter(({ unread: kind }) => kind === 'BGPAdvertisement' || !isBgpKind(kind))
-  const ofLease = {
+  const failures = [...unread.values()].filter(({ unread: kind }) => kind === 'BGPAdvertisement' || !isBgpKind(kind))
+  const leaseTrouble = {
     name: plain('Lease'),
     state: 'not read',
     message: 'you may not get the Lease that names the leading controller',
     remedy: bindRole('clarion-view'),
   }
   return [
-    ...kinds.map((failure) => describeUnread(failure, survey)),
-    ...(client !== undefined && lease === undefined ? [ofLease] : []),
-    ...findUnasked(survey),
+    ...failures.map((failure) => describeUnread(failure, survey)),
+    ...(client !== undefined && lease === undefined ? [leaseTrouble] : []),
+    ...findUnreachableSpeakers(survey),
   ]
 }
 
@@ -112,38 +124,42 @@ function describeUnread({ unread, why, message }: Unread, { connection }: Survey
   return { ...about, message, remedy: 'wait: the list is requested again' }
 }
 
-function findUnasked({ connection, speakers: { isForbidden, isLive, silent, nodes } }: Survey): readonly Trouble[] {
+function findUnreachableSpeakers({ connection, speakers: { isForbidden, isLive, silent, nodes } }: Survey): readonly Trouble[] {
   const { namespace, unread, client } = connection
-  const all = { name: plain('Speakers'), state: 'not asked' }
+  const allSpeakers = { name: plain('Speakers'), state: 'not asked' }
   if (unread.has('Pod') || hasOtherAnnouncer(connection)) return []
   if (isForbidden)
-    return [{ ...all, message: `you may not forward ports of pods in ${namespace}`, remedy: bindRole('clarion-ask-speakers') }]
+    return [
+      { ...allSpeakers, message: `you may not forward ports of pods in ${namespace}`, remedy: bindRole('clarion-ask-speakers') },
+    ]
   if (!isLive && nodes.length + silent.length === 0)
-    return [{ ...all, message: 'no pod of a speaker was found', remedy: 'start the speakers, or check --speaker-labels' }]
-  const excused = new Set(nodes.filter(({ lost, standIns }) => lost !== null || standIns.length > 0).map(({ name }) => name))
-  for (const { node, stoppedBy } of connection.facts.speakers.values()) if (stoppedBy !== undefined) excused.add(node)
+    return [{ ...allSpeakers, message: 'no pod of a speaker was found', remedy: 'start the speakers, or check --speaker-labels' }]
+  const expectedSilent = new Set(
+    nodes.filter(({ lost, standIns }) => lost !== null || standIns.length > 0).map(({ name }) => name),
+  )
+  for (const { node, stoppedBy } of connection.facts.speakers.values()) if (stoppedBy !== undefined) expectedSilent.add(node)
   const remedy =
     client === undefined
       ? 'run clarion ui on a machine with a speaker'
       : 'check that the pod of the speaker runs, and that the API server reaches its kubelet'
   return silent
-    .filter(({ from }) => !excused.has(from))
+    .filter(({ from }) => !expectedSilent.has(from))
     .map(({ from, failure }) => ({ name: plain(from), state: 'speaker does not answer', message: failure, remedy }))
 }
 
-/** A reason may quote an annotation of any length. */
-const LONGEST_REASON = 600
+/** Reasons are cut at this length, because they may quote an annotation of any size. */
+const MAX_REASON_CHARS = 600
 
 /** Troubles with the same words become one entry, with the time of the oldest. */
 export function groupTroubles(troubles: readonly Trouble[]): readonly Need[] {
   const groups = Map.groupBy(troubles, ({ state, message, remedy }) => `${state} ${message} ${remedy}`)
-  return [...groups.values()].flatMap((alike) =>
-    alike.slice(0, 1).map(({ state, message, remedy, command }) => ({
-      names: alike.slice(0, MAX_NAMED).map(({ name }) => name),
-      others: Math.max(0, alike.length - MAX_NAMED),
+  return [...groups.values()].flatMap((group) =>
+    group.slice(0, 1).map(({ state, message, remedy, command }) => ({
+      names: group.slice(0, MAX_NAMED).map(({ name }) => name),
+      others: Math.max(0, group.length - MAX_NAMED),
       state,
-      since: alike.flatMap(({ since }) => since ?? []).sort()[0] ?? null,
-      why: message.length > LONGEST_REASON ? `${message.slice(0, LONGEST_REASON)}…` : message,
+      since: group.flatMap(({ since }) => since ?? []).sort()[0] ?? null,
+      why: message.length > MAX_REASON_CHARS ? `${message.slice(0, MAX_REASON_CHARS)}…` : message,
       helps: remedy,
       command,
     })),

@@ -1,4 +1,4 @@
-/** Compares what the programs read, which is their environment and their files, and the containers beside them. */
+/** Compares the environment, volumes and sidecars of MetalLB's live pods (`theirs`) with those in Clarion's manifest (`ours`). */
 import { isDeepStrictEqual } from 'node:util'
 import { at, textAt } from '@clarion/kinds'
 import { parseDocument } from 'yaml'
@@ -11,10 +11,10 @@ const GOSSIP_VOLUME = 'memberlist'
 const CERTIFICATE_VOLUME = 'cert'
 const GOSSIP_KEY = 'secretkey'
 
-/** These have no effect in Clarion, or the comparisons of flags and gossip deal with them. */
+/** These variables are not copied to Clarion: they have no effect there, or the comparisons of flags and gossip handle them. */
 const UNCARRIED_VARIABLE = /^(FRR_|FRRK8S_|METALLB_(BGP_|ML_SECRET_|(HOST|DEPLOYMENT|ML_BIND_PORT)$))/
 
-/** The message has only names, because a value can be a password. */
+/** Copies MetalLB's additional environment variables. The message lists only their names, because a value can be a password. */
 export function compareEnvironment({ theirs, ours }: Pair): readonly Difference[] {
   const { env, envFrom, args } = theirs.main
   const isReferredTo = (name: string) => [...args, ...theirs.env.values()].some((text) => text.includes(`$(${name})`))
@@ -42,13 +42,16 @@ export function compareEnvironment({ theirs, ours }: Pair): readonly Difference[
 const findVolume = ({ pod }: Workload, name: string | undefined): Volume | undefined =>
   pod.volumes.find((volume) => volume.name === name)
 
-/** Returns what a volume contains, without its modes. */
+/** Returns the source of a volume's files, for comparison. The file modes of a Secret or ConfigMap are ignored. */
 function contentOf(volume: Volume | undefined): unknown {
   const source = volume?.secret ?? volume?.configMap
   return source === undefined ? omit(volume ?? {}, 'name') : [at(source, 'secretName'), at(source, 'name'), at(source, 'items')]
 }
 
-/** Up to 0.13.7 MetalLB takes the key from a variable. The result then is a volume with the same key. */
+/**
+ * Finds the volume with the gossip key. Up to 0.13.7, MetalLB reads the key from an environment variable instead. The result is
+ * then an equivalent volume of the same Secret.
+ */
 export function findGossipVolume(speaker: Workload): Volume | undefined {
   const { main, flags, env } = speaker
   const reference = main.env.find(({ name }) => name === 'METALLB_ML_SECRET_KEY')?.valueFrom?.secretKeyRef
@@ -78,7 +81,7 @@ export function compareGossipKey({ theirs, ours }: Pair, base: Installed): reado
   if (volume === undefined || isDeepStrictEqual(contentOf(volume), contentOf(findGossipVolume(ours)))) return []
   const secret = textAt(volume, 'secret', 'secretName')
   const source = secret === undefined ? `the volume ${volume.name}` : `Secret/${secret}`
-  const nameSecret = (workload: Workload) =>
+  const patchSecretName = (workload: Workload) =>
     patch(workload.object, ...setVariable(workload, { name: 'METALLB_ML_SECRET_NAME', value: secret }))
   return [
     {
@@ -87,7 +90,7 @@ export function compareGossipKey({ theirs, ours }: Pair, base: Installed): reado
       remedy: KEPT,
       patches: [
         patch(ours.object, ...setVolume(ours, { ...volume, name: GOSSIP_VOLUME })),
-        ...(secret === undefined ? [] : base.workloads.map(nameSecret)),
+        ...(secret === undefined ? [] : base.workloads.map(patchSecretName)),
       ],
     },
   ]
@@ -109,7 +112,10 @@ export function compareGossipUse({ theirs, ours }: Pair): readonly Difference[] 
   ]
 }
 
-/** FRR, its helpers and the proxies for metrics have no job beside Clarion. A mirror can rename their images. */
+/**
+ * Whether a sidecar is FRR, one of its helpers or a metrics proxy, none of which Clarion needs. The container's name is checked
+ * too, because a registry mirror can rename the image.
+ */
 const isObsolete = ({ name, image }: Container): boolean =>
   /^(frr(-.*)?|cp-(frr-files|reloader|metrics|liveness)|kube-rbac-proxy.*)$/.test(name) || /frr[^/]*$/.test(image)
 
@@ -121,12 +127,17 @@ const mountedBy = (containers: readonly Container[]): ReadonlySet<string> =>
 
 const namesOf = (items: readonly { readonly name: string }[]): string => items.map(({ name }) => name).join(', ')
 
-/** `kubectl apply` removes only what its annotation lists. A tool that owns the workload removes what it has applied. */
+/**
+ * Finds MetalLB's containers that `kubectl apply` would leave in the pod, because it removes only those in its last-applied
+ * annotation. A tool that owns the workload, such as Flux, removes them itself.
+ */
 export function findLeftoverContainers({ theirs }: Pair): readonly Difference[] {
-  const applied = at(readYaml(theirs.object.metadata.annotations[LAST_APPLIED]), 'spec', 'template', 'spec')
-  const removed = [at(applied, 'containers'), at(applied, 'initContainers')].flat().map((container) => textAt(container, 'name'))
+  const lastAppliedPod = at(readYaml(theirs.object.metadata.annotations[LAST_APPLIED]), 'spec', 'template', 'spec')
+  const removedByApply = [at(lastAppliedPod, 'containers'), at(lastAppliedPod, 'initContainers')]
+    .flat()
+    .map((container) => textAt(container, 'name'))
   const renamed = theirs.main.name === theirs.role ? [] : [theirs.main]
-  const staying = [...renamed, ...sidecarsOf(theirs).filter(isObsolete)].filter(({ name }) => !removed.includes(name))
+  const staying = [...renamed, ...sidecarsOf(theirs).filter(isObsolete)].filter(({ name }) => !removedByApply.includes(name))
   if (staying.length === 0) return []
   return [
     {
@@ -138,19 +149,19 @@ export function findLeftoverContainers({ theirs }: Pair): readonly Difference[] 
   ]
 }
 
-/** Keeps the user's own containers and mounts. They can share a volume, so they are one difference. */
+/** Keeps the sidecars and mounts that the user has added. They form one difference, because they can share a volume. */
 export function compareAdditions({ theirs, ours }: Pair): readonly Difference[] {
   const sidecars = sidecarsOf(theirs).filter((container) => !isObsolete(container))
-  const replaced = new Set([...mountedBy(sidecarsOf(theirs).filter(isObsolete)), findGossipVolume(theirs)?.name])
+  const replacedVolumes = new Set([...mountedBy(sidecarsOf(theirs).filter(isObsolete)), findGossipVolume(theirs)?.name])
   const mounts = theirs.main.volumeMounts.filter(
-    ({ name, mountPath }) => !replaced.has(name) && !ours.main.volumeMounts.some((our) => our.mountPath === mountPath),
+    ({ name, mountPath }) => !replacedVolumes.has(name) && !ours.main.volumeMounts.some((our) => our.mountPath === mountPath),
   )
   const added = [
     ...sidecars.map(({ name }) => `the container ${name}`),
     ...mounts.map(({ mountPath }) => `the mount ${show(mountPath)}`),
   ]
   if (added.length === 0) return []
-  const needed = new Set([...mountedBy(sidecars), ...mounts.map(({ name }) => name)])
+  const neededVolumes = new Set([...mountedBy(sidecars), ...mounts.map(({ name }) => name)])
   const initContainers = theirs.pod.initContainers.filter((container) => sidecars.includes(container))
   const operations = [
     ...sidecars
@@ -158,7 +169,7 @@ export function compareAdditions({ theirs, ours }: Pair): readonly Difference[] 
       .map((container) => set(`${POD}/containers/-`, container)),
     ...(initContainers.length === 0 ? [] : [set(`${POD}/initContainers`, initContainers)]),
     ...mounts.map((mount) => set(`${MAIN}/volumeMounts/-`, mount)),
-    ...theirs.pod.volumes.filter(({ name }) => needed.has(name)).flatMap((volume) => setVolume(ours, volume)),
+    ...theirs.pod.volumes.filter(({ name }) => neededVolumes.has(name)).flatMap((volume) => setVolume(ours, volume)),
   ]
   return [
     {
@@ -171,13 +182,13 @@ export function compareAdditions({ theirs, ours }: Pair): readonly Difference[] 
   ]
 }
 
-/** Finds the folders that both programs read, but that get their files from another Secret or ConfigMap. */
+/** Finds the paths that both MetalLB and Clarion mount, but from different Secrets or ConfigMaps. */
 export function compareVolumes({ theirs, ours }: Pair): readonly Difference[] {
   const bringsCertificate = theirs.flags.get('disable-cert-rotation') === 'true'
   return ours.main.volumeMounts.flatMap(({ name, mountPath }) => {
     const volume = findVolume(theirs, theirs.main.volumeMounts.find((mount) => mount.mountPath === mountPath)?.name)
-    const isRead = name === CERTIFICATE_VOLUME ? bringsCertificate : name !== GOSSIP_VOLUME
-    if (!isRead || volume === undefined || isDeepStrictEqual(contentOf(volume), contentOf(findVolume(ours, name)))) return []
+    const isCompared = name === CERTIFICATE_VOLUME ? bringsCertificate : name !== GOSSIP_VOLUME
+    if (!isCompared || volume === undefined || isDeepStrictEqual(contentOf(volume), contentOf(findVolume(ours, name)))) return []
     return {
       why: 'OtherVolume',
       severity: 'Warning',
@@ -190,7 +201,10 @@ export function compareVolumes({ theirs, ours }: Pair): readonly Difference[] {
 
 const exclusions = z.object({ announcedInterfacesToExclude: z.array(z.string()) })
 
-/** Older releases of MetalLB write the patterns without anchors, and lack the one for Cilium's interfaces. */
+/**
+ * Reads the patterns of excluded interfaces, normalized so that the defaults of older MetalLB releases equal ours. Those lack the
+ * anchors, and `lxc.*` for Cilium's interfaces.
+ */
 function readExclusions(configMap: unknown): readonly string[] {
   const patterns = exclusions.safeParse(readYaml(textAt(configMap, 'data', 'excludel2.yaml'))).data?.announcedInterfacesToExclude
   return (patterns ?? []).map((pattern) => pattern.replaceAll(/^\^|\$$/g, '')).filter((pattern) => pattern !== 'lxc.*')
@@ -201,11 +215,11 @@ export function compareExcludedInterfaces(live: Installed, base: Installed): rea
     const theirs = ours.kind === 'ConfigMap' ? findNamesake(live.objects, ours) : undefined
     if (theirs === undefined) return []
     const [before, after] = [readExclusions(theirs), readExclusions(ours)]
-    const silenced = after.filter((pattern) => !before.includes(pattern))
-    const opened = before.filter((pattern) => !after.includes(pattern))
+    const newlyExcluded = after.filter((pattern) => !before.includes(pattern))
+    const noLongerExcluded = before.filter((pattern) => !after.includes(pattern))
     const effects = [
-      ...(silenced.length > 0 ? [`stop announcing on ${show(silenced)}`] : []),
-      ...(opened.length > 0 ? [`start announcing on ${show(opened)}`] : []),
+      ...(newlyExcluded.length > 0 ? [`stop announcing on ${show(newlyExcluded)}`] : []),
+      ...(noLongerExcluded.length > 0 ? [`start announcing on ${show(noLongerExcluded)}`] : []),
     ]
     if (effects.length === 0) return []
     return {
@@ -218,7 +232,7 @@ export function compareExcludedInterfaces(live: Installed, base: Installed): rea
   })
 }
 
-/** Text that is no YAML counts as empty. */
+/** Returns undefined if the parser throws. */
 function readYaml(text = ''): unknown {
   try {
     return parseDocument(text).toJS()

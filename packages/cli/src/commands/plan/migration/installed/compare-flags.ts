@@ -1,4 +1,6 @@
-/** Clarion's manifest replaces the arguments of MetalLB's containers, and with them what an operator has added. */
+/**
+ * Finds the flags that an operator has added to MetalLB's containers, and that Clarion's manifest (the "base") would overwrite.
+ */
 import { boolean, COMMON_FLAGS, type Flag, integer, oneOf, parseFlags, text, together } from '@clarion/program'
 import {
   type Difference,
@@ -14,9 +16,10 @@ import {
 } from './difference.ts'
 import { type Installed, type Role, releaseOf, type Workload } from './installed.ts'
 
+/** A controller or speaker of MetalLB, read from its workload or, without `main`, from a pod. */
 export type FlagUser = Pick<Workload, 'role' | 'labels' | 'flags' | 'env'> & Partial<Pick<Workload, 'main'>>
 
-/** Clarion does the same without these flags. */
+/** These settings equal Clarion's defaults, so dropping them changes nothing. */
 const DEFAULTS: ReadonlySet<string> = new Set([
   'port=9120',
   'log-level=info',
@@ -27,10 +30,13 @@ const DEFAULTS: ReadonlySet<string> = new Set([
   'lb-class=',
   'cert-service-name=metallb-webhook-service',
 ])
-/** In early versions of MetalLB its value is the gossip key. */
+/** In early versions of MetalLB, this flag's value is the gossip key, so the value must not be printed. */
 const SECRET_FLAG = 'ml-secret-key'
 
-/** Besides the common flags, these flags of MetalLB work in Clarion. test/unit/metallb-flags.test.ts gives each one to its program. */
+/**
+ * MetalLB's flags that work in Clarion besides COMMON_FLAGS, with their parsers. test/unit/metallb-flags.test.ts checks that the
+ * programs accept them.
+ */
 export const CARRIED_FLAGS: Readonly<Record<Role, Readonly<Record<string, Flag<unknown>['parse']>>>> = {
   controller: {
     'ml-secret-name': text,
@@ -63,14 +69,14 @@ const CONSEQUENCES: ReadonlyMap<string, string> = new Map([
 ])
 
 const NEEDED_BY_CLIENTS = ['lb-class', 'ignore-exclude-lb', 'ml-bindport']
-/** These name objects and folders that the base brings itself. */
+/** These flags are not copied, because they name objects and folders for which Clarion's manifest has its own. */
 const SET_BY_BASE = ['deployment', 'ml-secret-name', 'ml-secret-key-path', 'webhook-secret', 'cert-service-name']
-const OF_WEBHOOK = ['webhook-mode', 'disable-cert-rotation', 'cert-dir']
+const WEBHOOK_FLAGS = ['webhook-mode', 'disable-cert-rotation', 'cert-dir']
 /** MetalLB's own manifest has this flag up to 0.15, for metrics by HTTP. */
 const OLD_METRICS_PORT = 'port=7472'
 const OLD_TLS_VERSION = 'tls-min-version=VersionTLS12'
 
-/** The Helm value that sets a flag, with its type. */
+/** Maps a flag to the Helm value that sets it, and to a conversion to its type. ROLE stands for `controller` or `speaker`. */
 const CHART_VALUES: ReadonlyMap<string, readonly [path: string, parse: (text: string) => unknown]> = new Map(
   Object.entries({
     'lb-class': ['loadBalancerClass', String],
@@ -86,7 +92,7 @@ const CHART_VALUES: ReadonlyMap<string, readonly [path: string, parse: (text: st
     'gratuitous-arp-interval': ['speaker.gratuitousARPInterval', Number],
   } as const),
 )
-/** The flag alone does not tell how to set these. */
+/** The Helm values to suggest for flags that cannot be translated automatically. */
 const CHART_HINTS: ReadonlyMap<string, string> = new Map([
   ['health-probe-port', 'ROLE.livenessProbe.port and ROLE.readinessProbe.port'],
   ['metrics-cert-dir', 'tls.ROLEMetricsTLSSecret'],
@@ -102,7 +108,9 @@ interface FlagUse {
   readonly program: FlagUser
 }
 
-/** Returns one difference for each flag, however many programs have it. `hasWebhook`: the API server calls a webhook of MetalLB. */
+/**
+ * Returns one difference for each flag, even if both programs have it. `hasWebhook` says that MetalLB has a registered webhook.
+ */
 export function compareFlags(programs: readonly FlagUser[], base: Installed, hasWebhook: boolean): readonly Difference[] {
   const byFlag = Map.groupBy(programs.flatMap(listFlags), ({ name, value }) =>
     value === 'true' || name === SECRET_FLAG ? name : `${name}=${value}`,
@@ -117,7 +125,7 @@ export function compareFlags(programs: readonly FlagUser[], base: Installed, has
     const refusal = whyRefused(use)
     if (refusal !== undefined) {
       const remedy = isChart
-        ? `make sure that ${nameValue(use, workloads)} of your Helm values does not set it`
+        ? `make sure that ${helmValueName(use, workloads)} of your Helm values does not set it`
         : 'the kustomization leaves it out'
       return [{ why: 'FlagRefused', severity: 'Warning', message: `${subject} ${refusal}`, remedy }]
     }
@@ -132,7 +140,10 @@ export function compareFlags(programs: readonly FlagUser[], base: Installed, has
   })
 }
 
-/** MetalLB sets these flags itself before 0.16. If the user of a chart has chosen them, they are in the values and stay. */
+/**
+ * Whether MetalLB before 0.16 sets this flag by default, so that it need not be kept. If the user of a chart has chosen the same,
+ * it is in the Helm values and stays anyway.
+ */
 function isOldDefault(flag: string, program: FlagUser): boolean {
   if (flag !== OLD_TLS_VERSION) return flag === OLD_METRICS_PORT
   return releaseOf(program) !== undefined || (hasOldMetrics(program) && !program.flags.has('tls-cipher-suites'))
@@ -140,16 +151,16 @@ function isOldDefault(flag: string, program: FlagUser): boolean {
 
 export const hasOldMetrics = ({ flags }: FlagUser): boolean => `port=${flags.get('port')}` === OLD_METRICS_PORT
 
-function nameValue({ name }: FlagUse, workloads: readonly Workload[]): string {
+function helmValueName({ name }: FlagUse, workloads: readonly Workload[]): string {
   const path = CHART_VALUES.get(name)?.[0] ?? CHART_HINTS.get(name) ?? 'ROLE.extraArgs'
   return [...new Set(workloads.map(({ role }) => path.replaceAll('ROLE', role)))].join(' and ')
 }
 
 function keepInValues(use: FlagUse, workloads: readonly Workload[]): Pick<Difference, 'remedy' | 'values'> {
   if (SET_BY_BASE.includes(use.name)) return { remedy: 'none is needed, because the chart has its own value' }
-  const known = CHART_VALUES.get(use.name)
-  if (known === undefined) return { remedy: `if you need it, set ${nameValue(use, workloads)} in your Helm values` }
-  const [path, parse] = known
+  const chartValue = CHART_VALUES.get(use.name)
+  if (chartValue === undefined) return { remedy: `if you need it, set ${helmValueName(use, workloads)} in your Helm values` }
+  const [path, parse] = chartValue
   const values = Object.fromEntries(workloads.map(({ role }) => [path.replace('ROLE', role), parse(use.value)]))
   return { remedy: `set the Helm value ${showValues(values)}`, values }
 }
@@ -160,27 +171,29 @@ function listFlags(program: FlagUser): readonly FlagUse[] {
   return [...flags].map(([name, value]) => ({ name, value, program }))
 }
 
+/** Runs the flag through Clarion's parser. Returns the end of a sentence if the flag is unknown, ineffective or invalid. */
 function whyRefused({ name, value, program: { role, flags } }: FlagUse): string | undefined {
   const carried = Object.entries(CARRIED_FLAGS[role]).map(
     ([key, parse]) => [key, { parse, default: undefined, about: '' }] as const,
   )
-  const known = { ...Object.fromEntries(carried), ...COMMON_FLAGS }
+  const knownFlags = { ...Object.fromEntries(carried), ...COMMON_FLAGS }
   // Cipher suites are valid only together with the version of TLS.
   const context = name === 'tls-cipher-suites' ? [`--tls-min-version=${flags.get('tls-min-version') ?? ''}`] : []
-  const parsed = together(role, parseFlags(role, '', known, [...context, `--${name}=${value}`], {}))
-  if ('exit' in parsed && Object.hasOwn(known, name)) return `would be refused by Clarion's ${parsed.text}`
+  const parsed = together(role, parseFlags(role, '', knownFlags, [...context, `--${name}=${value}`], {}))
+  if ('exit' in parsed && Object.hasOwn(knownFlags, name)) return `would be refused by Clarion's ${parsed.text}`
   if ('exit' in parsed || parsed.warnings.length > 0) return 'has no equivalent in Clarion: leave it out'
   return undefined
 }
 
 function whyLeftOut({ name, program }: FlagUse, hasWebhook: boolean): string | undefined {
   const isServedElsewhere = hasWebhook && program.flags.get('webhook-mode') === 'disabled'
-  if (isServedElsewhere && OF_WEBHOOK.includes(name)) return "none is needed, because Clarion's controller takes over the webhook"
+  if (isServedElsewhere && WEBHOOK_FLAGS.includes(name))
+    return "none is needed, because Clarion's controller takes over the webhook"
   if (SET_BY_BASE.includes(name)) return 'none is needed, because the kustomization has its own value'
   return undefined
 }
 
-/** The last of two equal flags wins, so a flag of the base need not be removed. */
+/** Appends the flag to Clarion's arguments. The same flag in the manifest need not be removed, because the last one wins. */
 function carryFlag(use: FlagUse, workloads: readonly Workload[], base: Installed): readonly Patch[] {
   const flag = `--${use.name}=${use.value}`
   return [
@@ -189,23 +202,26 @@ function carryFlag(use: FlagUse, workloads: readonly Workload[], base: Installed
   ]
 }
 
-/** Probes and Prometheus must follow a port. So must the declared ports, because the scheduler reserves them on a speaker's node. */
+/**
+ * If a flag changes a port, updates the probes, the Prometheus annotation and the containerPorts. Those matter because speakers
+ * use the host network, so the scheduler reserves them on the node.
+ */
 function followPort({ name, value, program }: FlagUse, { main }: Workload): readonly Operation[] {
   const port = Number(value)
   if (!(port > 0)) return []
-  const declare = (prefix: string) =>
+  const setContainerPorts = (prefix: string) =>
     main.ports
       .filter((containerPort) => containerPort.name?.startsWith(prefix))
       .flatMap((containerPort) => setItem(`${MAIN}/ports`, main.ports, { ...containerPort, containerPort: port }))
   switch (name) {
     case 'ml-bindport':
-      // kubectl cannot change two ports that share a number, so these stay as MetalLB's pod declares them.
-      return program.main?.ports.some(({ containerPort }) => containerPort === port) ? declare('memberlist') : []
+      // kubectl cannot change a TCP and a UDP port of the same number, so the gossip ports stay as MetalLB's pod declares them.
+      return program.main?.ports.some(({ containerPort }) => containerPort === port) ? setContainerPorts('memberlist') : []
     case 'port':
-      return [...declare('metrics'), ...setKeys('/spec/template/metadata/annotations', [['prometheus.io/port', value]])]
+      return [...setContainerPorts('metrics'), ...setKeys('/spec/template/metadata/annotations', [['prometheus.io/port', value]])]
     case 'health-probe-port':
       return [
-        ...declare('health'),
+        ...setContainerPorts('health'),
         ...Object.keys(main)
           .filter((field) => field.endsWith('Probe'))
           .map((probe) => set(`${MAIN}/${probe}/httpGet/port`, port)),

@@ -1,7 +1,8 @@
 /**
- * Compares the live MetalLB with what Clarion's manifest would leave. It knows no installer. For example, kubespray gives the speakers a
- * node selector. The base has another one, so the result has a difference, which says that speakers would run on other nodes, and carries
- * the patch that keeps the selector. ../steps and files.ts turn the differences into commands and a kustomization.
+ * Compares the installed MetalLB (`live`) with Clarion's manifest (`base`), without special cases for installers. For example,
+ * kubespray gives the speakers a node selector that the base lacks. The resulting difference says that speakers would run on
+ * other nodes, and carries a patch that keeps the selector. ../steps and files.ts turn differences into commands and a
+ * kustomization.
  */
 
 import { textAt } from '@clarion/kinds'
@@ -33,9 +34,9 @@ import { compareOwner, findOwner, isChosenTool, type Owner } from './owner.ts'
 export interface Comparison {
   readonly live: Installed
   readonly base: Installed
-  /** It is undefined if no workload was found. */
+  /** The tool that manages MetalLB, or undefined if no workload was found. */
   readonly owner: Owner | undefined
-  /** Clarion's chart replaces a release, and reads its values. Every other installation gets the kustomization. */
+  /** The name of MetalLB's Helm release. A release migrates to Clarion's chart, and any other installation to a kustomization. */
   readonly release: string | undefined
   readonly differences: readonly Difference[]
 }
@@ -60,7 +61,7 @@ export function compareInstalled(live: Installed, base: Installed, pods: readonl
   return { live, base, owner, release, differences: [...differences, ...findPasswords(differences)] }
 }
 
-/** The kustomization and its rendered form are meant for Git. The message names the place of a password, and never its value. */
+/** Warns if a patch seems to contain a password, because the kustomization is meant for Git. The warning omits the value. */
 function findPasswords(differences: readonly Difference[]): readonly Difference[] {
   const places = differences
     .flatMap((difference) => difference.patches ?? [])
@@ -112,7 +113,7 @@ function compareManifest(
 
 function compareNamespace(live: Installed, base: Installed): readonly Difference[] {
   if (live.namespace === base.namespace) return []
-  // kustomize does not know that this policy names the namespace.
+  // kustomize's `namespace` field does not rewrite this policy's namespaceSelector, so that needs a patch.
   const policies = base.objects.filter((object) => nameOf(object) === 'ValidatingAdmissionPolicy/clarion-secrets')
   const selector = setKeys('/spec/matchConstraints/namespaceSelector/matchLabels', [
     ['kubernetes.io/metadata.name', live.namespace],

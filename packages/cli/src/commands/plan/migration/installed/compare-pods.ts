@@ -1,4 +1,4 @@
-/** Compares what Kubernetes reads of a workload: its name, where its pods run, and what they may use. */
+/** Compares the name, placement, security and resources of a MetalLB workload (`theirs`) with those of Clarion's (`ours`). */
 import { isDeepStrictEqual } from 'node:util'
 import { parseQuantity } from '@clarion/kinds'
 import { type Difference, KEPT, MAIN, type Patch, POD, patch, set, setKeys, setVariable, show } from './difference.ts'
@@ -6,7 +6,7 @@ import type { Installed, Pair, Workload } from './installed.ts'
 import { nameOf, omit, type PodSpec } from './objects.ts'
 
 const MIB = 2 ** 20
-/** A new limit leaves room for full caches. */
+/** A raised memory limit gets this much headroom for full caches. */
 const CACHES_MIB = 16
 
 export function compareIdentity({ theirs, ours }: Pair, base: Installed): readonly Difference[] {
@@ -40,7 +40,9 @@ export function compareIdentity({ theirs, ours }: Pair, base: Installed): readon
   return differences
 }
 
-/** The controller reads its own Deployment, to make it the owner of the gossip Secret. */
+/**
+ * Gives a renamed controller its new name, and permission to get that Deployment, which it sets as owner of the gossip Secret.
+ */
 function followName(ours: Workload, name: string, { objects }: Installed): readonly Patch[] {
   if (ours.role !== 'controller') return []
   const rule = { apiGroups: ['apps'], resources: ['deployments'], resourceNames: [name], verbs: ['get'] }
@@ -50,7 +52,7 @@ function followName(ours: Workload, name: string, { objects }: Installed): reado
   ]
 }
 
-/** Other functions compare these fields, or Clarion's programs need their own values. */
+/** These fields of the pod spec are not copied: other functions compare them, or Clarion needs its own values. */
 const NOT_CARRIED = [
   'containers',
   'initContainers',
@@ -64,11 +66,11 @@ const NOT_CARRIED = [
 const SERVER_DEFAULTS = { dnsPolicy: 'ClusterFirst', restartPolicy: 'Always', schedulerName: 'default-scheduler' }
 const PLACEMENT = ['nodeSelector', 'affinity', 'tolerations', 'nodeName']
 
-/** A mere preference about other pods keeps no pod of a DaemonSet from its node. */
+/** Whether a field of the pod spec affects on which nodes a DaemonSet runs. A merely preferred pod affinity does not. */
 export const choosesNodes = (field: string, value: unknown): boolean =>
   field === 'affinity' ? /"(nodeAffinity|requiredDuring\w+)":/.test(JSON.stringify(value)) : PLACEMENT.includes(field)
 
-/** Every other field of the pod is carried over, also one that a later Kubernetes adds. */
+/** Copies each differing field of the pod spec that is not in NOT_CARRIED, including fields of future Kubernetes versions. */
 export function comparePodFields({ theirs, ours }: Pair): readonly Difference[] {
   const [before, after] = [normalizePod(theirs.pod), normalizePod(ours.pod)]
   return Object.entries(omit(theirs.pod, ...NOT_CARRIED))
@@ -87,7 +89,10 @@ export function comparePodFields({ theirs, ours }: Pair): readonly Difference[] 
     })
 }
 
-/** Every node that can run these pods has Linux, and none has had the taint `master` since Kubernetes 1.25. */
+/**
+ * Removes differences that have no effect: defaults of the API server, the selector for Linux, which these pods need anyway, and
+ * the toleration of the taint `master`, which is gone since Kubernetes 1.25.
+ */
 function normalizePod(pod: PodSpec): Readonly<Record<string, unknown>> {
   return {
     ...SERVER_DEFAULTS,
@@ -97,15 +102,15 @@ function normalizePod(pod: PodSpec): Readonly<Record<string, unknown>> {
   }
 }
 
-/** These describe MetalLB or its last rollout, and would be wrong on Clarion's pods. */
+/** Matches labels and annotations that describe MetalLB or its last rollout, and would be wrong on Clarion's pods. */
 const OUTDATED_KEY =
   /^(prometheus\.io\/|kubectl\.kubernetes\.io\/|helm\.sh\/|checksum\/|app\.kubernetes\.io\/(version|managed-by)$)/
 
 export function comparePodMetadata({ theirs, ours }: Pair): readonly Difference[] {
   return (['labels', 'annotations'] as const).flatMap((field) => {
-    const known = ours.object.spec.template.metadata[field]
+    const ourEntries = ours.object.spec.template.metadata[field]
     const added = Object.entries(theirs.object.spec.template.metadata[field]).filter(
-      ([key]) => !Object.hasOwn(known, key) && !OUTDATED_KEY.test(key),
+      ([key]) => !Object.hasOwn(ourEntries, key) && !OUTDATED_KEY.test(key),
     )
     if (added.length === 0) return []
     return {
@@ -140,48 +145,52 @@ export function compareRollout({ theirs, ours }: Pair): readonly Difference[] {
   ]
 }
 
-/** MetalLB's own manifest sets fsGroup, which Clarion does not need. */
+/**
+ * Warns of securityContext fields that would be lost. It ignores fsGroup, which MetalLB's manifest sets and Clarion does not
+ * need.
+ */
 export function compareSecurity({ theirs, ours }: Pair): readonly Difference[] {
-  const known = Object.keys({ ...ours.pod.securityContext, ...ours.main.securityContext })
-  const lost = omit({ ...theirs.pod.securityContext, ...theirs.main.securityContext }, 'fsGroup', ...known)
-  if (Object.keys(lost).length === 0) return []
+  const ourFields = Object.keys({ ...ours.pod.securityContext, ...ours.main.securityContext })
+  const lostFields = omit({ ...theirs.pod.securityContext, ...theirs.main.securityContext }, 'fsGroup', ...ourFields)
+  if (Object.keys(lostFields).length === 0) return []
   return [
     {
       why: 'OtherSecurityContext',
       severity: 'Warning',
-      message: `${nameOf(theirs.object)} would lose ${show(lost)} of its securityContext`,
+      message: `${nameOf(theirs.object)} would lose ${show(lostFields)} of its securityContext`,
       remedy: 'if your nodes or policies need that, add it to the kustomization',
     },
   ]
 }
 
-/** Zero means no limit. */
+/** Parses a resource limit. Zero or none means unlimited. */
 const readLimit = (text: string | undefined): number => parseQuantity(text) || Number.POSITIVE_INFINITY
 
 /** Limits that were chosen for MetalLB can kill or throttle Clarion (docs/performance.md#limits). */
 export function compareResources({ theirs, ours }: Pair, neededMib: number, isChart: boolean): readonly Difference[] {
   const { requests, limits } = theirs.main.resources
-  const isKilled = readLimit(limits.memory) < neededMib * MIB
-  const isThrottled = ours.role === 'speaker' && readLimit(limits.cpu) < 1
+  const mayBeKilled = readLimit(limits.memory) < neededMib * MIB
+  const mayBeThrottled = ours.role === 'speaker' && readLimit(limits.cpu) < 1
   const safeLimits = {
-    ...(isThrottled ? omit(limits, 'cpu') : limits),
-    ...(isKilled ? { memory: `${neededMib + CACHES_MIB}Mi` } : {}),
+    ...(mayBeThrottled ? omit(limits, 'cpu') : limits),
+    ...(mayBeKilled ? { memory: `${neededMib + CACHES_MIB}Mi` } : {}),
   }
-  // A request of the base could exceed the limit. Without a request, Kubernetes takes the limit.
+  // Clarion's default request is dropped where there is a limit, because it could exceed that. Kubernetes then requests the
+  // limit.
   const resources = {
     requests: { ...omit(ours.main.resources.requests, ...Object.keys(safeLimits)), ...requests },
     limits: safeLimits,
   }
   const patches = [patch(ours.object, set(`${MAIN}/resources`, resources))]
-  // Helm merges a parent chart's values into those of the command.
-  const ofParent = isChart && isThrottled ? ', and remove the CPU limit from the values of any parent chart' : ''
-  if (isKilled || isThrottled)
+  // Helm merges a parent chart's values into those of the command line, which would bring the CPU limit back.
+  const parentHint = isChart && mayBeThrottled ? ', and remove the CPU limit from the values of any parent chart' : ''
+  if (mayBeKilled || mayBeThrottled)
     return [
       {
         why: 'LimitTooLow',
-        severity: isKilled && ours.role === 'speaker' ? 'BreaksClients' : 'Warning',
-        message: `${nameOf(theirs.object)} has the limits ${show(limits)}, under which the kernel may ${isKilled ? 'kill' : 'throttle'} Clarion's ${ours.role}`,
-        remedy: `${isChart ? `set the Helm value ${ours.role}.resources.limits` : 'the kustomization sets them'} to ${show(safeLimits)}${ofParent}`,
+        severity: mayBeKilled && ours.role === 'speaker' ? 'BreaksClients' : 'Warning',
+        message: `${nameOf(theirs.object)} has the limits ${show(limits)}, under which the kernel may ${mayBeKilled ? 'kill' : 'throttle'} Clarion's ${ours.role}`,
+        remedy: `${isChart ? `set the Helm value ${ours.role}.resources.limits` : 'the kustomization sets them'} to ${show(safeLimits)}${parentHint}`,
         values: { [`${ours.role}.resources.limits`]: safeLimits },
         patches,
       },

@@ -1,4 +1,4 @@
-/** Compares what points at the workloads: webhook configurations, NetworkPolicies and bindings. */
+/** Compares the objects that refer to MetalLB's workloads: webhook configurations, NetworkPolicies and role bindings. */
 import { isDeepStrictEqual } from 'node:util'
 import { matches, parseSelector } from '@clarion/core'
 import { type Difference, patch, set, show } from './difference.ts'
@@ -8,11 +8,11 @@ import { type AnyObject, type Binding, type NetworkPolicy, nameOf, type WebhookC
 const WEBHOOK_PORT_NAME = 'webhook-server'
 const POLICY_NAME = 'clarion-webhook'
 
-/** Helm replaces or deletes the objects of the release itself. */
+/** Whether the object belongs to the Helm release. It then needs no fix, because the upgrade replaces or deletes it. */
 const isOfRelease = ({ metadata }: AnyObject, release: string | undefined): boolean =>
   release !== undefined && [metadata.labels[RELEASE_LABEL], metadata.annotations['meta.helm.sh/release-name']].includes(release)
 
-/** The namespace can hold other programs with webhooks, such as frr-k8s. */
+/** Picks MetalLB's webhooks by namespace and API group. The namespace alone would also match other programs, such as frr-k8s. */
 export const hooksOfMetalLB = ({ webhooks }: WebhookConfiguration, namespace: string): WebhookConfiguration['webhooks'] =>
   webhooks.filter(
     ({ clientConfig, rules }) =>
@@ -38,7 +38,10 @@ export function compareWebhooks(live: Installed, base: Installed, release: strin
   })
 }
 
-/** Where the API server cannot reach pods, people delete MetalLB's webhook configuration, or let the server ignore its failures. */
+/**
+ * Keeps the webhook optional if it is today. Where the API server cannot reach pods, operators delete MetalLB's webhook
+ * configuration, or set its failurePolicy to Ignore.
+ */
 export function compareFailurePolicy(live: Installed, base: Installed): readonly Difference[] {
   const hooks = live.webhooks.flatMap((webhook) => hooksOfMetalLB(webhook, live.namespace))
   const isDisabled = live.workloads.some(({ flags }) => flags.get('webhook-mode') === 'disabled')
@@ -58,7 +61,10 @@ export function compareFailurePolicy(live: Installed, base: Installed): readonly
   ]
 }
 
-/** Policies only add up. So the fix is one more policy, because a default-deny can remain when another one is deleted. */
+/**
+ * Checks that no NetworkPolicy would block Clarion's webhook. The fix adds a policy that opens the port, since policies are
+ * additive. Deleting one might still leave a default-deny in place.
+ */
 export function comparePolicies({ theirs, ours }: Pair, live: Installed, release: string | undefined): readonly Difference[] {
   const port = ours.main.ports.find(({ name }) => name === WEBHOOK_PORT_NAME)?.containerPort
   const hasWebhook = live.webhooks.some((webhook) => hooksOfMetalLB(webhook, live.namespace).length > 0)
@@ -66,9 +72,9 @@ export function comparePolicies({ theirs, ours }: Pair, live: Installed, release
   if (port === undefined || theirs.pod.hostNetwork === true || !(servesToday || hasWebhook)) return []
   const podSelector = theirs.object.spec.selector
   const labels = release === undefined ? { ...theirs.labels, ...ours.labels, ...podSelector.matchLabels } : theirs.labels
-  const isolating = live.policies.filter((policy) => isolates(policy, labels))
-  const isOpen = isolating.some((policy) => isOfRelease(policy, release) || admitsApiServer(policy, port, servesToday))
-  if (isolating.length === 0 || isOpen) return []
+  const isolatingPolicies = live.policies.filter((policy) => isolates(policy, labels))
+  const isOpen = isolatingPolicies.some((policy) => isOfRelease(policy, release) || admitsApiServer(policy, port, servesToday))
+  if (isolatingPolicies.length === 0 || isOpen) return []
   const input = {
     apiVersion: 'networking.k8s.io/v1',
     kind: 'NetworkPolicy',
@@ -79,7 +85,7 @@ export function comparePolicies({ theirs, ours }: Pair, live: Installed, release
     {
       why: 'WebhookClosed',
       severity: 'Warning',
-      message: `${isolating.map(nameOf).join(' and ')} would close port ${port} of Clarion's webhook, so the API server would refuse every change of a pool`,
+      message: `${isolatingPolicies.map(nameOf).join(' and ')} would close port ${port} of Clarion's webhook, so the API server would refuse every change of a pool`,
       remedy: `the steps add NetworkPolicy/${POLICY_NAME}, which opens that port`,
       first: [{ args: ['apply', '-f', '-'], input }],
       undo: [{ args: ['-n', live.namespace, 'delete', `NetworkPolicy/${POLICY_NAME}`] }],
@@ -92,11 +98,15 @@ function isolates({ spec }: NetworkPolicy, labels: Readonly<Record<string, strin
   return spec.policyTypes.includes('Ingress') && ('fault' in selector || matches(selector, new Map(Object.entries(labels))))
 }
 
-/** The API server's address is unknown. A rule with sources counts only if MetalLB's webhook works behind it today. */
-function admitsApiServer({ spec }: NetworkPolicy, wanted: number, servesToday: boolean): boolean {
+/**
+ * Whether the policy lets the API server reach the port. That server's address is unknown, so a rule with `from` counts only if
+ * MetalLB's webhook is served behind it today.
+ */
+function admitsApiServer({ spec }: NetworkPolicy, webhookPort: number, servesToday: boolean): boolean {
   return spec.ingress.some(({ ports, from }) => {
-    const hasPort = ports.some(({ protocol, port = wanted, endPort }) => {
-      const covers = typeof port === 'string' ? port === WEBHOOK_PORT_NAME : port <= wanted && wanted <= (endPort ?? port)
+    const hasPort = ports.some(({ protocol, port = webhookPort, endPort }) => {
+      const covers =
+        typeof port === 'string' ? port === WEBHOOK_PORT_NAME : port <= webhookPort && webhookPort <= (endPort ?? port)
       return protocol === 'TCP' && covers
     })
     return (ports.length === 0 || hasPort) && (from.length === 0 || servesToday)
@@ -123,16 +133,16 @@ function compareBinding(theirs: Binding, ours: Binding, live: Installed): readon
     ]
   const isAccount = ({ kind, name, namespace = live.namespace }: Binding['subjects'][number], names: readonly unknown[]) =>
     kind === 'ServiceAccount' && namespace === live.namespace && names.includes(name)
-  const lost = theirs.subjects.filter((subject) => !isAccount(subject, ROLES))
-  if (lost.length === 0) return []
-  const running = live.workloads.map(({ pod }) => pod.serviceAccountName)
+  const lostSubjects = theirs.subjects.filter((subject) => !isAccount(subject, ROLES))
+  if (lostSubjects.length === 0) return []
+  const accountsInUse = live.workloads.map(({ pod }) => pod.serviceAccountName)
   return [
     {
       why: 'OtherBinding',
-      severity: lost.some((subject) => isAccount(subject, running)) ? 'BreaksClients' : 'Warning',
-      message: `Clarion's manifest would take over ${nameOf(theirs)}, so ${lost.map(({ kind, name }) => `${kind} ${show(name)}`).join(' and ')} would lose its permissions`,
+      severity: lostSubjects.some((subject) => isAccount(subject, accountsInUse)) ? 'BreaksClients' : 'Warning',
+      message: `Clarion's manifest would take over ${nameOf(theirs)}, so ${lostSubjects.map(({ kind, name }) => `${kind} ${show(name)}`).join(' and ')} would lose its permissions`,
       remedy: "the kustomization keeps these subjects, which then have Clarion's role",
-      patches: [patch(ours, ...lost.map((subject) => set('/subjects/-', subject)))],
+      patches: [patch(ours, ...lostSubjects.map((subject) => set('/subjects/-', subject)))],
     },
   ]
 }

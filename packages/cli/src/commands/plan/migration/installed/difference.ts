@@ -1,33 +1,37 @@
-/** A difference carries its own fix, so that the warnings, the steps and the kustomization cannot disagree. */
+/**
+ * A difference between the installed MetalLB and Clarion's manifest (the "base"), and helpers to build one. Each difference
+ * carries its own fix, so that the warnings, the steps and the kustomization cannot disagree.
+ */
 import { printable } from '@clarion/program/printable'
 import type { ReportedDifference } from '../../report.ts'
 import type { Workload } from './installed.ts'
 import type { AnyObject } from './objects.ts'
 
 export interface Difference extends ReportedDifference {
-  /** These are its part of the kustomization. */
+  /** The patches that fix the difference in the kustomization. */
   readonly patches?: readonly Patch[]
-  /** The kustomization leaves out these objects of the base. */
+  /** The objects of Clarion's manifest that the kustomization leaves out. */
   readonly omits?: readonly AnyObject[]
-  /** These are its fix for a chart. */
+  /** The Helm values that fix the difference if MetalLB comes from a chart. */
   readonly values?: HelmValues
-  /** These arguments of kubectl must run before the migration. */
+  /** The kubectl calls that must run before the migration. */
   readonly first?: readonly KubectlCall[]
-  /** These run at the end of the way back. */
+  /** The kubectl calls that run at the end of a rollback to MetalLB. */
   readonly undo?: readonly KubectlCall[]
-  /** The calls change these objects, so the way back must restore them. */
+  /** The live objects that `first` changes or deletes. The snapshot saves them for a rollback. */
   readonly changes?: readonly AnyObject[]
 }
 
-/** The keys are paths, such as speaker.enabled. Null removes a value. */
+/** Helm values by their dotted path, such as speaker.enabled. Null removes a value. */
 export type HelmValues = Readonly<Record<string, unknown>>
 
 export interface KubectlCall {
   readonly args: readonly string[]
+  /** An object that is piped to kubectl as JSON. */
   readonly input?: object
 }
 
-/** A JSON patch (RFC 6902) for one object of the base. */
+/** A JSON patch (RFC 6902) for one object of Clarion's manifest. */
 export interface Patch {
   readonly target: { readonly kind: string; readonly name: string }
   readonly operations: readonly Operation[]
@@ -42,12 +46,12 @@ export interface Operation {
 export const POD = '/spec/template/spec'
 export const MAIN = `${POD}/containers/0`
 export const KEPT = 'the kustomization keeps your setting'
-const MAX_SHOWN = 300
+const MAX_SHOWN_CHARS = 300
 
 /** Shows a value from the cluster on one line. */
-export const show = (value: unknown): string => printable(JSON.stringify(value), MAX_SHOWN)
+export const show = (value: unknown): string => printable(JSON.stringify(value), MAX_SHOWN_CHARS)
 
-/** The reader copies these, so they are not shortened. */
+/** Formats Helm values as `path=value`. They are not shortened, because the operator copies them. */
 export const showValues = (values: HelmValues): string =>
   Object.entries(values)
     .map(([path, value]) => printable(`${path}=${JSON.stringify(value)}`, Number.POSITIVE_INFINITY))
@@ -60,6 +64,7 @@ export const patch = ({ kind, metadata }: AnyObject, ...operations: readonly Ope
 
 export const set = (path: string, value: unknown): Operation => ({ op: 'add', path, value })
 
+/** Sets entries of the map at `path`. The keys are escaped for a JSON pointer (RFC 6901). */
 export const setKeys = (path: string, entries: readonly (readonly [string, unknown])[]): readonly Operation[] =>
   entries.map(([key, value]) => set(`${path}/${key.replaceAll('~', '~0').replaceAll('/', '~1')}`, value))
 
@@ -68,7 +73,10 @@ interface Named {
   readonly [field: string]: unknown
 }
 
-/** Replaces the item of this name, or appends it. If a later base has another order, the test makes kustomize fail. */
+/**
+ * Replaces the list item of this name, or appends it. The `test` operation makes kustomize fail if a later manifest reorders the
+ * list, instead of replacing the wrong item.
+ */
 export function setItem(path: string, items: readonly Named[], item: Named): readonly Operation[] {
   const index = items.findIndex(({ name }) => name === item.name)
   if (index < 0) return [set(`${path}/-`, item)]

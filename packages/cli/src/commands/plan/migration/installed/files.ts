@@ -1,4 +1,7 @@
-/** The two files of a migration. Values from the cluster reach them only through a serializer, and never as comments. */
+/**
+ * Builds the kustomization that installs Clarion, and the snapshot for a rollback to MetalLB. To rule out injection, values from
+ * the cluster are always serialized, and never put into comments.
+ */
 import { isPlainObject, mergePatch } from '@clarion/kinds'
 import { FlagRefused } from '@clarion/program'
 import { Document, visit } from 'yaml'
@@ -10,22 +13,24 @@ import { type Patch, patch, setVariable } from './difference.ts'
 import { findNamesake, type Installed, pairWorkloads } from './installed.ts'
 import { type AnyObject, anyObject, LAST_APPLIED, nameOf, omit } from './objects.ts'
 
-/** Kubernetes reads YAML 1.1, in which `yes` is no string, and some of these letters end a line. */
-const UNSAFE_LETTERS = /[\u007f-\u009f\u2028\u2029]/g
+/** These characters must be escaped, because some of them end a line in YAML 1.1. */
+const UNSAFE_CHARACTERS = /[\u007f-\u009f\u2028\u2029]/g
 
-const escapeLetters = (text: string): string =>
-  text.replaceAll(UNSAFE_LETTERS, (letter) => `\\u${letter.charCodeAt(0).toString(16).padStart(4, '0')}`)
+const escapeUnsafe = (text: string): string =>
+  text.replaceAll(UNSAFE_CHARACTERS, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`)
 
+/** Serializes as YAML 1.1, which Kubernetes reads. In that version a string such as `yes` needs quotes. */
 export function toYaml(value: unknown): string {
   const document = new Document(value, { version: '1.1', aliasDuplicateObjects: false })
   visit(document, {
     Scalar(_, scalar) {
-      if (String(scalar.value).search(UNSAFE_LETTERS) >= 0) scalar.type = 'QUOTE_DOUBLE'
+      if (String(scalar.value).search(UNSAFE_CHARACTERS) >= 0) scalar.type = 'QUOTE_DOUBLE'
     },
   })
-  return escapeLetters(document.toString({ lineWidth: 0, doubleQuotedAsJSON: true }))
+  return escapeUnsafe(document.toString({ lineWidth: 0, doubleQuotedAsJSON: true }))
 }
 
+/** Splits an image reference into its name, optional tag and optional digest. */
 const IMAGE = /^([a-z\d][a-z\d_./:-]*?)(?::(\w[\w.-]*))?(?:@(sha256:[a-f\d]{64}))?$/
 
 export function parseImage(text: string): string {
@@ -41,6 +46,7 @@ export function buildKustomization(
   image = defaultImage,
 ): object {
   const speakers = base.workloads.filter(({ role }) => role === 'speaker')
+  // MetalLB leaves IPs on a cordoned node, and the migration keeps that behaviour.
   const stayOnCordon = speakers.map((ours) =>
     patch(ours.object, ...setVariable(ours, { name: 'CLARION_MOVE_ON_CORDON', value: 'false' })),
   )
@@ -63,16 +69,17 @@ function omitObject({ apiVersion, kind, metadata: { name } }: AnyObject): object
   return { target: { kind, name }, patch: toYaml({ $patch: 'delete', apiVersion, kind, metadata: { name } }) }
 }
 
-/** Each operation takes one line of JSON. */
+/** Joins the patches of one target into one entry of the kustomization, with a line of JSON for each operation. */
 function joinPatches(patches: readonly Patch[]): object {
   const lines = patches.flatMap(({ operations }) => operations.map((operation) => `- ${JSON.stringify(operation)}\n`))
-  return { target: patches[0]?.target, patch: escapeLetters(lines.join('')) }
+  return { target: patches[0]?.target, patch: escapeUnsafe(lines.join('')) }
 }
 
 /**
- * Returns the objects that the migration overwrites or deletes, as they are now. Applying them is the way back. They also become kubectl's
- * record of its last apply, so that it removes what Clarion does not have, whichever tool has installed it.
- * Beside frr-k8s, the speakers get the update strategy OnDelete, because the way back replaces them itself.
+ * Returns the objects that the migration overwrites or deletes, as they are now. Applying them rolls the migration back. The
+ * steps also store them as the last-applied configuration, so that `kubectl apply` removes the fields that Clarion lacks,
+ * whichever tool has set them. If frr-k8s runs the BGP sessions, the speakers get the update strategy OnDelete, because the
+ * rollback replaces them node by node.
  */
 export function buildSnapshot({ live, base, differences, frrK8s }: SourceChange): object {
   const pairs = pairWorkloads(live, base)
@@ -80,9 +87,10 @@ export function buildSnapshot({ live, base, differences, frrK8s }: SourceChange)
     const replaced = pairs.find((pair) => findNamesake([pair.ours.object], ours))?.theirs.object
     const theirs = findNamesake(live.objects, replaced ?? ours)
     if (theirs === undefined) return []
-    // Other labels and annotations stay out of the record, so that kubectl leaves them alone in both directions.
+    // Only the labels that Clarion also sets are saved. kubectl then leaves other labels and annotations alone in both
+    // directions.
     const labels = Object.entries(theirs.metadata.labels).filter(([key]) => Object.hasOwn(ours.metadata.labels, key))
-    const restored = withoutGenerated(frrK8s?.runsSessions ? holdPods(theirs) : theirs)
+    const restored = withoutGenerated(frrK8s?.runsSessions ? withOnDeleteStrategy(theirs) : theirs)
     return toManifest(restored, { labels: Object.fromEntries(labels) })
   })
   const removed = frrK8s && isRemoved(frrK8s) ? frrK8s.bundled.map(withoutGenerated) : []
@@ -92,17 +100,17 @@ export function buildSnapshot({ live, base, differences, frrK8s }: SourceChange)
   return { apiVersion: 'v1', kind: 'List', items: [...overwritten, ...changed] }
 }
 
-function holdPods(object: AnyObject): AnyObject {
+function withOnDeleteStrategy(object: AnyObject): AnyObject {
   const { kind, spec } = object
   if (kind !== 'DaemonSet' || !isPlainObject(spec)) return object
   return { ...object, spec: mergePatch(spec, { updateStrategy: { type: 'OnDelete' } }) }
 }
 
-function toManifest({ apiVersion, kind, metadata: { name, namespace }, ...content }: AnyObject, marks: object): object {
-  return { apiVersion, kind, metadata: { name, namespace, ...marks }, ...omit(content, 'status') }
+function toManifest({ apiVersion, kind, metadata: { name, namespace }, ...content }: AnyObject, metadata: object): object {
+  return { apiVersion, kind, metadata: { name, namespace, ...metadata }, ...omit(content, 'status') }
 }
 
-/** The API server assigns the addresses of a Service, and the running controller writes the certificates. */
+/** Drops fields that a rollback must not overwrite: a Service's cluster IPs, and the caBundle that the controller writes. */
 function withoutGenerated(object: AnyObject): AnyObject {
   const { kind, spec } = object
   if (kind === 'Service' && isPlainObject(spec)) return { ...object, spec: { selector: spec.selector, ports: spec.ports } }

@@ -1,4 +1,6 @@
-/** An installation as a value. The live MetalLB and Clarion's base both have this form, so that they can be compared. */
+/**
+ * Parses the objects of an installation. The live MetalLB and Clarion's manifest (the "base") get the same form, for comparison.
+ */
 import { COMPONENT_LABELS, type InstalledProgram, isProgram, viewContainer } from '@clarion/diagnosis'
 import { BASE_OBJECTS } from './base.generated.ts'
 import {
@@ -24,6 +26,7 @@ export const ROLES: readonly Role[] = ['controller', 'speaker']
 export interface Workload extends Pick<InstalledProgram, 'role' | 'isClarion' | 'labels' | 'flags' | 'env'> {
   readonly object: WorkloadObject
   readonly pod: PodSpec
+  /** The container that runs the controller or the speaker, as opposed to sidecars. */
   readonly main: Container
 }
 
@@ -37,8 +40,8 @@ export interface Installed {
   readonly policies: readonly NetworkPolicy[]
 }
 
-export function viewInstalled(namespace: string, found: readonly unknown[]): Installed {
-  const objects = found.map((object) => anyObject.parse(object))
+export function viewInstalled(namespace: string, rawObjects: readonly unknown[]): Installed {
+  const objects = rawObjects.map((object) => anyObject.parse(object))
   const ofKind = (pattern: RegExp) => objects.filter(({ kind }) => pattern.test(kind))
   return {
     namespace,
@@ -64,20 +67,21 @@ export function viewBase(): Installed {
   return viewInstalled(namespace?.metadata.name ?? '', BASE_OBJECTS)
 }
 
-/** If a role has several workloads, the one with the usual name counts. */
+/** Returns the workload of a role. Of several, it prefers the one that is named `controller` or `speaker`. */
 export function findWorkload({ workloads }: Installed, role: Role): Workload | undefined {
   const ofRole = workloads.filter((workload) => workload.role === role)
   return ofRole.find(({ object }) => object.metadata.name === role) ?? ofRole[0]
 }
 
-/** The marks of this workload tell who has installed MetalLB. */
+/** Returns the workload whose labels and annotations are used to find out which tool has installed MetalLB. */
 export const findLeading = (live: Installed): Workload | undefined =>
   findWorkload(live, 'speaker') ?? findWorkload(live, 'controller')
 
+/** Finds the object with the same kind and name as `wanted`. */
 export const findNamesake = <T extends AnyObject>(objects: readonly T[], wanted: AnyObject): T | undefined =>
   objects.find((object) => nameOf(object) === nameOf(wanted))
 
-/** A live workload, and the one of the base that replaces it. */
+/** A live workload (`theirs`), and the workload of Clarion's manifest that replaces it (`ours`). */
 export interface Pair {
   readonly theirs: Workload
   readonly ours: Workload
@@ -92,6 +96,9 @@ export function pairWorkloads(live: Installed, base: Installed): readonly Pair[]
 
 export const RELEASE_LABEL = 'app.kubernetes.io/instance'
 
-/** Returns the release if the pods come from a chart. The operator renders the chart too, but with the manifest's labels. */
+/**
+ * Returns the name of the Helm release if the pods come from a chart. Pods with the label `component` do not count: they come
+ * from the manifest, or from MetalLB's operator, which renders the chart with the manifest's labels.
+ */
 export const releaseOf = ({ labels }: Pick<Workload, 'labels'>): string | undefined =>
   'component' in labels ? undefined : labels[RELEASE_LABEL]

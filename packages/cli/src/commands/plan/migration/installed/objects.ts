@@ -1,9 +1,9 @@
-/** The objects of an installation. The schemas keep unknown fields, because the plan carries them over as they are. */
+/** Schemas for the objects of an installation. The loose ones keep unknown fields, which the migration copies as they are. */
 import * as z from 'zod'
 
 export const LAST_APPLIED = 'kubectl.kubernetes.io/last-applied-configuration'
 
-const texts = z.record(z.string(), z.string()).default({})
+const stringMap = z.record(z.string(), z.string()).default({})
 const listOf = <T extends z.ZodType>(item: T) => z.array(item).default([])
 const fields = z.record(z.string(), z.unknown())
 
@@ -13,8 +13,8 @@ export const anyObject = z.looseObject({
   metadata: z.object({
     name: z.string(),
     namespace: z.string().optional(),
-    labels: texts,
-    annotations: texts,
+    labels: stringMap,
+    annotations: stringMap,
     ownerReferences: listOf(z.object({ kind: z.string(), name: z.string() })),
     managedFields: listOf(z.object({ manager: z.string().default(''), fieldsV1: z.unknown().optional() })),
   }),
@@ -29,7 +29,7 @@ const container = z.looseObject({
   env: listOf(z.object({ name: z.string(), value: z.string().optional(), valueFrom: fields.optional() })),
   ports: listOf(z.looseObject({ name: z.string().optional(), containerPort: z.number() })),
   volumeMounts: listOf(z.looseObject({ name: z.string(), mountPath: z.string() })),
-  resources: z.object({ requests: texts, limits: texts }).prefault({}),
+  resources: z.object({ requests: stringMap, limits: stringMap }).prefault({}),
   securityContext: fields.default({}),
 })
 export type Container = z.output<typeof container>
@@ -38,7 +38,7 @@ const podSpec = z.looseObject({
   containers: z.array(container),
   initContainers: listOf(container),
   volumes: listOf(z.looseObject({ name: z.string() })),
-  nodeSelector: texts,
+  nodeSelector: stringMap,
   tolerations: listOf(z.looseObject({ key: z.string().optional(), effect: z.string().optional() })),
   securityContext: fields.default({}),
 })
@@ -46,14 +46,14 @@ export type PodSpec = z.output<typeof podSpec>
 export type Volume = PodSpec['volumes'][number]
 
 const requirement = z.object({ key: z.string(), operator: z.string(), values: listOf(z.string()) })
-const selector = z.object({ matchLabels: texts, matchExpressions: z.array(requirement).exactOptional() })
+const selector = z.object({ matchLabels: stringMap, matchExpressions: z.array(requirement).exactOptional() })
 
 export const workloadObject = anyObject.extend({
   spec: z.object({
     replicas: z.number().optional(),
     updateStrategy: z.object({ type: z.string() }).optional(),
     selector,
-    template: z.object({ metadata: z.object({ labels: texts, annotations: texts }), spec: podSpec }),
+    template: z.object({ metadata: z.object({ labels: stringMap, annotations: stringMap }), spec: podSpec }),
   }),
 })
 export type WorkloadObject = z.output<typeof workloadObject>
@@ -91,7 +91,9 @@ export type NetworkPolicy = z.output<typeof networkPolicy>
 
 export const nameOf = ({ kind, metadata }: AnyObject): string => `${kind}/${metadata.name}`
 
-/** Other projects have kinds of the same name, such as Calico's BGPPeer. */
+/**
+ * Returns Kind/name, with the API group for MetalLB's kinds. Otherwise kubectl could pick a namesake, such as Calico's BGPPeer.
+ */
 export const nameForKubectl = (object: AnyObject): string =>
   object.apiVersion.startsWith('metallb.io/') ? `${object.kind}.metallb.io/${object.metadata.name}` : nameOf(object)
 

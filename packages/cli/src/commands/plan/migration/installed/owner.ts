@@ -1,4 +1,7 @@
-/** Finds the tool that would put MetalLB back. The rule is the same for all: change the source there, and never uninstall. */
+/**
+ * Finds the tool that manages MetalLB, and would reinstall it after a migration by kubectl. The operator must then change what
+ * that tool applies, and never uninstall MetalLB there.
+ */
 import { at, textAt } from '@clarion/kinds'
 import type { Manager } from '../../report.ts'
 import { type Difference, show } from './difference.ts'
@@ -7,17 +10,19 @@ import { type AnyObject, nameOf } from './objects.ts'
 
 export interface Owner {
   readonly manager: Manager
-  /** Its name in sentences. It is undefined if only kubectl has written the workload. */
+  /** The tool's name for messages. It is undefined if no tool other than kubectl was found. */
   readonly name: string | undefined
 }
 
 export const NEVER_UNINSTALL = 'never disable or uninstall MetalLB there, because that can delete all pools'
 
-/** Users chose these tools, and know that they own the objects. So the steps name them, and no warning does. */
+/** Whether the user has chosen this tool, and so knows that it owns MetalLB. The steps then name it, but there is no warning. */
 export const isChosenTool = ({ manager }: Owner): boolean => ['Helm', 'Flux', 'Argo CD'].includes(manager)
 
 const K3S = 'K3s or RKE2'
-/** The others use the chart too, so they come before Helm. */
+/**
+ * Recognizes a tool by the key of a label or annotation, or by a field manager. Helm is last, because the others use charts too.
+ */
 const MARKS: readonly (readonly [Manager, RegExp])[] = [
   ['Flux', /^(helm|kustomize)\.toolkit\.fluxcd\.io\/name$/],
   ['Argo CD', /^argocd(\.argoproj\.io\/(tracking-id|instance)|(-application)?-controller)$/],
@@ -42,17 +47,21 @@ export function findOwner(workload: Workload, live: Installed): Owner {
   return manager === undefined ? findFieldManager(workload) : { manager, name: manager }
 }
 
+/** Whether the object is a HelmChart of K3s or a Chart of k0s that installs this release. */
 function installsRelease({ kind, metadata, spec }: AnyObject, release: string | undefined, namespace: string): boolean {
   if (kind !== 'HelmChart' && kind !== 'Chart') return false
   const target = textAt(spec, 'targetNamespace') ?? textAt(spec, 'namespace') ?? metadata.namespace
   return target === namespace && (textAt(spec, 'releaseName') ?? metadata.name) === release
 }
 
-/** Only a writer of the image can put MetalLB back. Nothing says whether it will run again, so kubectl does the migration. */
+/**
+ * Names the field manager of the container's image, since only a tool that writes the image can put MetalLB back. It is unknown
+ * whether that tool will run again, so the steps still use kubectl.
+ */
 function findFieldManager({ object, main }: Workload): Owner {
-  const image = ['f:spec', 'f:template', 'f:spec', 'f:containers', `k:${JSON.stringify({ name: main.name })}`, 'f:image']
+  const imageFieldPath = ['f:spec', 'f:template', 'f:spec', 'f:containers', `k:${JSON.stringify({ name: main.name })}`, 'f:image']
   const writer = object.metadata.managedFields.find(
-    ({ manager, fieldsV1 }) => !/^(kubectl|before-first-apply$)/.test(manager) && at(fieldsV1, ...image) !== undefined,
+    ({ manager, fieldsV1 }) => !/^(kubectl|before-first-apply$)/.test(manager) && at(fieldsV1, ...imageFieldPath) !== undefined,
   )
   return { manager: 'manifest', name: writer && `the field manager ${show(writer.manager)}` }
 }
@@ -65,19 +74,23 @@ export function compareOwner(owner: Owner, workload: Workload, live: Installed):
   return [{ why: 'OtherOwner', severity: 'Warning', message, ...fix }]
 }
 
-/** The operator's source is built into it, so it has to stop. Its webhook server would overwrite Clarion's certificate. */
+/**
+ * Returns the fix for MetalLB's operator, which must stop because its manifests are built in. Its webhook server must stop too,
+ * or it would overwrite Clarion's certificate.
+ */
 function stopOperator({ object }: Workload, { objects, namespace }: Installed): Pick<Difference, 'remedy' | 'first' | 'undo'> {
   const deployments = objects.filter(({ kind, metadata }) => kind === 'Deployment' && metadata.name.includes('metallb-operator'))
   const scale = (deployment: AnyObject, replicas: unknown) => ({
     args: ['-n', namespace, 'scale', nameOf(deployment), `--replicas=${replicas}`],
   })
-  const orphan = object.metadata.ownerReferences
+  const orphanWorkloads = object.metadata.ownerReferences
     .filter(({ kind }) => kind === 'MetalLB')
     .map(({ name }) => ({ args: ['-n', namespace, 'delete', `metallbs.metallb.io/${name}`, '--cascade=orphan'] }))
-  const stop = deployments.length > 0 ? 'the steps stop the operator, and' : 'scale the operator to 0 yourself, before the steps'
+  const stopAdvice =
+    deployments.length > 0 ? 'the steps stop the operator, and' : 'scale the operator to 0 yourself, before the steps'
   return {
-    remedy: `${stop} release the workloads from it; ${NEVER_UNINSTALL}`,
-    first: [...deployments.map((deployment) => scale(deployment, 0)), ...orphan],
+    remedy: `${stopAdvice} release the workloads from it; ${NEVER_UNINSTALL}`,
+    first: [...deployments.map((deployment) => scale(deployment, 0)), ...orphanWorkloads],
     undo: deployments.map((deployment) => scale(deployment, at(deployment, 'spec', 'replicas') ?? 1)),
   }
 }

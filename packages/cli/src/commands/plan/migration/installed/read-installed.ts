@@ -1,4 +1,4 @@
-/** Reads the objects that Clarion's base would replace, and those that point at them or own them. It reads no Secret. */
+/** Reads the live objects that Clarion's manifest would replace, and those that refer to them or own them, except Secrets. */
 
 import { readObjects } from '@clarion/diagnosis'
 import { at, isPlainObject } from '@clarion/kinds'
@@ -20,9 +20,9 @@ export interface Query {
 }
 
 type Client = Pick<ApiClient, 'request'>
-type Found = { readonly objects: readonly unknown[] } | { readonly failure: string; readonly status: number | undefined }
+type QueryResult = { readonly objects: readonly unknown[] } | { readonly failure: string; readonly status: number | undefined }
 
-/** The base adds nothing but labels to these, so the snapshot does not need them. */
+/** Clarion's manifest adds only labels to objects of these kinds, so the snapshot for a rollback does not need them. */
 export const UNCHANGED_KINDS = ['Namespace', 'ServiceAccount', 'Secret']
 
 export async function readInstalled(client: Client, namespace: string, base: Installed): Promise<Reading> {
@@ -33,7 +33,10 @@ export async function readInstalled(client: Client, namespace: string, base: Ins
   }
 }
 
-/** An object or a kind that does not exist is no failure. `unread` has the reason for each other kind that could not be read. */
+/**
+ * Runs the queries in parallel. Missing objects and kinds are skipped. `unread` maps each kind that failed otherwise to the
+ * reason.
+ */
 export async function readQueries(
   client: Client,
   queries: readonly Query[],
@@ -44,49 +47,53 @@ export async function readQueries(
   )
   const objects: unknown[] = []
   const unread = new Map<string, string>()
-  for (const [{ apiVersion, kind }, found] of answers) {
-    if ('objects' in found)
-      objects.push(...found.objects.filter(isPlainObject).map((object) => ({ ...object, apiVersion, kind })))
-    else if (found.status !== 404) unread.set(kind, found.failure)
+  for (const [{ apiVersion, kind }, result] of answers) {
+    if ('objects' in result)
+      objects.push(...result.objects.filter(isPlainObject).map((object) => ({ ...object, apiVersion, kind })))
+    else if (result.status !== 404) unread.set(kind, result.failure)
   }
   return { objects, unread }
 }
 
 function listQueries(namespace: string, base: Installed): readonly Query[] {
-  const listed: readonly Query[] = [
+  const byKind: readonly Query[] = [
     { apiVersion: 'apps/v1', kind: 'Deployment', namespace },
     { apiVersion: 'apps/v1', kind: 'DaemonSet', namespace },
     { apiVersion: 'networking.k8s.io/v1', kind: 'NetworkPolicy', namespace },
     { apiVersion: 'admissionregistration.k8s.io/v1', kind: 'ValidatingWebhookConfiguration' },
     { apiVersion: 'admissionregistration.k8s.io/v1', kind: 'MutatingWebhookConfiguration' },
-    // K3s and k0s install charts without marking their objects.
+    // K3s and k0s leave no label on a chart's objects, so only these resources show that they manage it.
     { apiVersion: 'helm.cattle.io/v1', kind: 'HelmChart' },
     { apiVersion: 'helm.k0sproject.io/v1beta1', kind: 'Chart' },
   ]
-  const skipped = new Set([...UNCHANGED_KINDS, ...listed.map(({ kind }) => kind)])
-  const named = base.objects
-    .filter(({ kind, metadata }) => !skipped.has(kind) && !metadata.name.includes('clarion'))
+  const skippedKinds = new Set([...UNCHANGED_KINDS, ...byKind.map(({ kind }) => kind)])
+  const byName = base.objects
+    .filter(({ kind, metadata }) => !skippedKinds.has(kind) && !metadata.name.includes('clarion'))
     .map(({ apiVersion, kind, metadata }) => ({
       apiVersion,
       kind,
       name: metadata.name,
       namespace: metadata.namespace && namespace,
     }))
-  return [...named, ...listed]
+  return [...byName, ...byKind]
 }
 
-async function readQuery(client: Client, { apiVersion, kind, namespace, name }: Query, isMetadataOnly: boolean): Promise<Found> {
+async function readQuery(
+  client: Client,
+  { apiVersion, kind, namespace, name }: Query,
+  isMetadataOnly: boolean,
+): Promise<QueryResult> {
   const group = apiVersion === 'v1' ? '/api/v1' : `/apis/${apiVersion}`
   const scope = namespace === undefined ? '' : `/namespaces/${encodeURIComponent(namespace)}`
   const path = `${group}${scope}/${kind.toLowerCase().replace(/y$/, 'ie')}s`
-  const form = name === undefined ? 'PartialObjectMetadataList' : 'PartialObjectMetadata'
-  const accept = isMetadataOnly ? `application/json;as=${form};g=meta.k8s.io;v=v1` : undefined
+  const metadataKind = name === undefined ? 'PartialObjectMetadataList' : 'PartialObjectMetadata'
+  const accept = isMetadataOnly ? `application/json;as=${metadataKind};g=meta.k8s.io;v=v1` : undefined
   const request: Client['request'] = (apiRequest) => client.request({ ...apiRequest, accept })
   if (name !== undefined) {
     const answer = await request({ method: 'GET', path: `${path}/${encodeURIComponent(name)}` })
     return answer.ok ? { objects: [answer.body] } : { failure: answer.message, status: answer.status }
   }
-  // A server refuses a list for lack of permission even if the kind does not exist. Anybody may ask whether it does.
+  // Discovery, which needs no permission, comes first. A list would be refused with 403 even if the kind does not exist.
   const answer = await client.request({ method: 'GET', path: group })
   if (!answer.ok) return { failure: answer.message, status: answer.status }
   const isServed = [at(answer.body, 'resources')].flat().some((resource) => at(resource, 'kind') === kind)

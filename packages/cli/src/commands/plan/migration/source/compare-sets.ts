@@ -1,12 +1,13 @@
 /**
- * Compares the objects that MetalLB's source has now with those that it has after the migration.
+ * Finds the objects that a pruning tool, such as Helm or Flux, would delete because of the migration. The tool's "source" is the
+ * set of objects that it applies together (source.ts).
  *
- *     now                    afterwards       what a tool that prunes does
- *     in the source          not in it        deletes the object on the way there
- *     outside the source     in it            adopts it, and deletes it on the way back
- *     does not exist         in it            adds it, and may leave it on the way back
+ *     today                  after the migration    the tool
+ *     in the source          not in it              deletes the object during the migration
+ *     outside the source     in it                  adopts it, and deletes it in a rollback
+ *     does not exist         in it                  adds it, and may leave it behind in a rollback
  *
- * For example, a release holds a pool, and Clarion's chart has none. The result has a difference whose fix annotates the pool first.
+ * For example, a release contains a pool, and Clarion's chart has none. The fix is to annotate the pool so that Helm keeps it.
  */
 
 import { someOf } from '../../render.ts'
@@ -21,61 +22,74 @@ import { CONFIGURATION_KINDS, type Inventory } from './read-inventory.ts'
 import { CRD, isInSource, isKept, type Source, writeKeep } from './source.ts'
 
 export interface SourceChange extends Comparison, Pick<Inventory, 'source' | 'helm'> {
+  /** The Helm values that the migration sets. */
   readonly values: HelmValues
   readonly frrK8s: FrrK8s | undefined
-  /** These exist today, and the way there writes to them. */
+  /** The existing objects that the migration overwrites. */
   readonly reused: readonly AnyObject[]
-  /** The way there deletes these CRDs and Secrets, which only MetalLB needs. */
+  /** The CRDs and Secrets that the migration deletes, because only MetalLB needs them. */
   readonly obsolete: readonly AnyObject[]
-  /** The way there creates these. */
+  /** The objects that the migration creates. */
   readonly added: readonly AnyObject[]
 }
 
-/** `running` has the roles of which a pod was found. */
-export function compareSets(compared: Comparison, inventory: Inventory, running: readonly Role[], frrK8s?: FrrK8s): SourceChange {
+/**
+ * Extends the comparison of the workloads by the objects that come and go. `runningRoles` are those for which a pod was found.
+ */
+export function compareSets(
+  compared: Comparison,
+  inventory: Inventory,
+  runningRoles: readonly Role[],
+  frrK8s?: FrrK8s,
+): SourceChange {
   const { source, helm, objects, unread } = inventory
-  const ofWorkloads = [...compared.differences, ...findAddedWorkloads(compared, running)]
+  const workloadDifferences = [...compared.differences, ...findAddedWorkloads(compared, runningRoles)]
   const differences = helm
-    ? [...ofWorkloads.filter((difference) => !isInValues(difference, helm)), ...compareValues(compared, helm)]
-    : ofWorkloads
+    ? [...workloadDifferences.filter((difference) => !isInValues(difference, helm)), ...compareValues(compared, helm)]
+    : workloadDifferences
   const comparison = { ...compared, differences }
-  const next = listNextObjects(comparison)
-  const { dropped, adopted } = findPruned(inventory, next, frrK8s)
+  const nextObjects = listNextObjects(comparison)
+  const { dropped, adopted } = findPruned(inventory, nextObjects, frrK8s)
   const { lost = [], obsolete = [] } = Object.groupBy(dropped, (object) =>
     isObsolete(object, objects, frrK8s) ? 'obsolete' : 'lost',
   )
   const deletions = source ? describeDeletions(source, compared.live.namespace, lost, adopted) : []
   return {
     ...compared,
-    // The annotations come first, because other fixes can stop the webhook that admits them.
+    // The protective annotations come first, because other fixes can stop the webhook that must admit them.
     differences: [...deletions, ...differences],
     source,
     helm,
     frrK8s,
     values: listValues(comparison, inventory),
-    reused: objects.filter((object) => findNamesake(next, object)),
+    reused: objects.filter((object) => findNamesake(nextObjects, object)),
     obsolete,
-    added: next.filter((object) => !unread.has(object.kind) && !findNamesake(objects, object)),
+    added: nextObjects.filter((object) => !unread.has(object.kind) && !findNamesake(objects, object)),
   }
 }
 
+/** Finds the vital objects that the tool would delete: `dropped` ones in the migration, and `adopted` ones in a rollback. */
 function findPruned(
   { source, helm, objects }: Inventory,
-  next: readonly AnyObject[],
+  nextObjects: readonly AnyObject[],
   frrK8s: FrrK8s | undefined,
 ): Record<'dropped' | 'adopted', readonly AnyObject[]> {
   if (source === undefined) return { dropped: [], adopted: [] }
   const { adopts = () => true } = source.tool
   const hasOwnSteps = (object: AnyObject) => findNamesake(frrK8s?.bundled ?? [], object) !== undefined
-  const exposed = objects.filter((object) => isVital(object, source) && !isKept(object, source.tool) && !hasOwnSteps(object))
-  const isNext = (object: AnyObject) => findNamesake(next, object) !== undefined || helm?.ofParent.has(nameOf(object))
+  const unprotected = objects.filter((object) => isVital(object, source) && !isKept(object, source.tool) && !hasOwnSteps(object))
+  const isInNextSource = (object: AnyObject) =>
+    findNamesake(nextObjects, object) !== undefined || helm?.ofParent.has(nameOf(object))
   return {
-    dropped: exposed.filter((object) => isInSource(object, source) && !isNext(object)),
-    adopted: exposed.filter((object) => !isInSource(object, source) && isNext(object) && adopts(object)),
+    dropped: unprotected.filter((object) => isInSource(object, source) && !isInNextSource(object)),
+    adopted: unprotected.filter((object) => !isInSource(object, source) && isInNextSource(object) && adopts(object)),
   }
 }
 
-/** A release changes as a whole. Other sources can span the cluster, and the CRDs of other programs are then in other files. */
+/**
+ * Whether deleting the object could lose data. Any CRD of a Helm release counts, because the release is replaced as a whole. For
+ * other tools only MetalLB's CRDs count: their source can span the cluster, and other programs' files stay in it.
+ */
 function isVital({ kind, metadata }: AnyObject, { tool }: Source): boolean {
   if (kind === CRD) return tool.name === 'Helm' || metadata.name.endsWith('.metallb.io')
   return ['Namespace', 'Secret', 'AddressPool', 'FRRConfiguration', ...CONFIGURATION_KINDS].includes(kind)
@@ -94,40 +108,48 @@ function describeDeletions(
   adopted: readonly AnyObject[],
 ): readonly Difference[] {
   const { name: tool, keep } = source.tool
-  const describe = (objects: readonly AnyObject[], reason: string, otherwise: string): Difference => ({
+  const describe = (objects: readonly AnyObject[], reason: string, manualRemedy: string): Difference => ({
     why: 'ObjectsDeleted',
     severity: 'BreaksClients',
     message: `${tool} would delete ${someOf(objects.map(nameOf))} ${reason}`,
     remedy: keep
       ? `the steps first annotate each with ${keep.key}=${keep.value}, which also stays after the way back`
-      : otherwise,
+      : manualRemedy,
     first: protectObjects(objects, source, namespace),
   })
-  const there = `if Clarion replaced all that ${show(source.name)} holds`
-  const back = `on the way back, because only Clarion's objects would bring them into ${show(source.name)}`
+  const inMigration = `if Clarion replaced all that ${show(source.name)} holds`
+  const inRollback = `on the way back, because only Clarion's objects would bring them into ${show(source.name)}`
   return [
-    ...(lost.length > 0 ? [describe(lost, there, 'keep each in the source')] : []),
-    ...(adopted.length > 0 ? [describe(adopted, back, 'keep each in the source when you go back')] : []),
+    ...(lost.length > 0 ? [describe(lost, inMigration, 'keep each in the source')] : []),
+    ...(adopted.length > 0 ? [describe(adopted, inRollback, 'keep each in the source when you go back')] : []),
   ]
 }
 
-/** Flux removes the fields of kubectl's usual field managers. */
+/**
+ * Returns the kubectl calls that annotate objects against pruning. They use their own field manager, because Flux removes the
+ * fields of kubectl's usual ones.
+ */
 export function protectObjects(
   objects: readonly AnyObject[],
   { tool: { keep } }: Source,
   namespace: string,
 ): readonly KubectlCall[] {
   if (keep === undefined) return []
-  return [...Map.groupBy(objects, (object) => writeKeep(object, keep))].map(([annotation, alike]) => ({
-    args: ['-n', namespace, 'annotate', '--overwrite', '--field-manager=migration', ...alike.map(nameForKubectl), annotation],
+  return [...Map.groupBy(objects, (object) => writeKeep(object, keep))].map(([annotation, group]) => ({
+    args: ['-n', namespace, 'annotate', '--overwrite', '--field-manager=migration', ...group.map(nameForKubectl), annotation],
   }))
 }
 
-/** A pod of the role, or a workload of the usual name, shows that the role exists in a form that the plan does not recognise. */
-function findAddedWorkloads({ live, base, owner, release }: Comparison, running: readonly Role[]): readonly Difference[] {
+/**
+ * Reports a controller or speaker that Clarion would add although MetalLB runs without one. A role is not missing if it has a pod
+ * or a workload of the usual name: it then exists in a form that the plan does not recognise.
+ */
+function findAddedWorkloads({ live, base, owner, release }: Comparison, runningRoles: readonly Role[]): readonly Difference[] {
   if (owner === undefined) return []
   return base.workloads
-    .filter(({ role, object }) => !findWorkload(live, role) && !running.includes(role) && !findNamesake(live.objects, object))
+    .filter(
+      ({ role, object }) => !findWorkload(live, role) && !runningRoles.includes(role) && !findNamesake(live.objects, object),
+    )
     .map(({ role, object }) => {
       const isSpeaker = role === 'speaker'
       const values = { [`${role}.enabled`]: false }

@@ -1,4 +1,7 @@
-/** Compares the workloads of a release with its values. A setting that came from the former chart itself would end with that chart. */
+/**
+ * Finds settings of the live workloads that are missing from the release's Helm values. They come from the former chart's
+ * defaults or templates, and would be lost with that chart.
+ */
 import { isDeepStrictEqual } from 'node:util'
 import { at, textAt } from '@clarion/kinds'
 import { findGossipVolume } from '../installed/compare-containers.ts'
@@ -18,16 +21,16 @@ const readValue = ({ values }: HelmRelease, path: string): unknown => at(values,
 export const isInValues = ({ values }: Difference, helm: HelmRelease): boolean =>
   values !== undefined && Object.entries(values).every(([path, value]) => isDeepStrictEqual(readValue(helm, path), value))
 
-/** The chart adds these to the speakers' tolerations. */
+/** The chart lets the speakers tolerate these taints anyway, so they need no value. */
 const USUAL_TAINT = /^node-role\.kubernetes\.io\/(master|control-plane)$/
 
 export function compareValues(comparison: Comparison, helm: HelmRelease): readonly Difference[] {
   const workloads = pairWorkloads(comparison.live, comparison.base).flatMap(({ theirs }) => (theirs.isClarion ? [] : theirs))
-  const fixed = comparison.differences.flatMap(({ values = {} }) => Object.keys(values))
+  const alreadyFixed = comparison.differences.flatMap(({ values = {} }) => Object.keys(values))
   return workloads.flatMap((workload) => {
     const names = workload === findLeading(comparison.live) ? listNames(workload, comparison, helm) : {}
     const missing = Object.entries({ ...names, ...listSettings(workload) }).filter(
-      ([path, value]) => !fixed.includes(path) && isMissing(value, readValue(helm, path)),
+      ([path, value]) => !alreadyFixed.includes(path) && isMissing(value, readValue(helm, path)),
     )
     return missing.map(([path, value]) => ({
       why: 'ValueMissing',
@@ -39,11 +42,14 @@ export function compareValues(comparison: Comparison, helm: HelmRelease): readon
   })
 }
 
-/** Only presence counts, because the API server rewrites quantities and fills in defaults. */
-function isMissing(live: unknown, given: unknown): boolean {
-  if (Array.isArray(live)) return live.length > (Array.isArray(given) ? given.length : 0)
-  if (typeof live === 'object' && live !== null) return Object.keys(live).some((key) => at(given, key) === undefined)
-  return Boolean(live) && !given
+/**
+ * Whether a Helm value lacks a part of the live setting. Only presence is compared, because the API server rewrites quantities
+ * and fills in defaults.
+ */
+function isMissing(live: unknown, helmValue: unknown): boolean {
+  if (Array.isArray(live)) return live.length > (Array.isArray(helmValue) ? helmValue.length : 0)
+  if (typeof live === 'object' && live !== null) return Object.keys(live).some((key) => at(helmValue, key) === undefined)
+  return Boolean(live) && !helmValue
 }
 
 function listSettings({ role, pod, main }: Workload): HelmValues {
@@ -59,30 +65,31 @@ function listSettings({ role, pod, main }: Workload): HelmValues {
   }
 }
 
-/** Returns the names that the chart would not choose by itself. */
+/** Returns the values that keep the present object names, where the chart would choose others. */
 function listNames(workload: Workload, { live, release = '' }: Comparison, { dependency }: HelmRelease): HelmValues {
   const chart = dependency.at(-1) ?? 'metallb'
   const name = workload.labels['app.kubernetes.io/name'] ?? chart
   const fullName = findFullName(live)
-  const unless = (usual: string, found: string | undefined) => (found === usual ? undefined : found)
+  const unlessDefault = (defaultName: string, actualName: string | undefined) =>
+    actualName === defaultName ? undefined : actualName
   return {
-    nameOverride: unless(chart, name),
-    fullnameOverride: unless(release.includes(name) ? release : `${release}-${name}`, fullName),
-    'speaker.secretName': unless(`${fullName}-memberlist`, textAt(findGossipVolume(workload), 'secret', 'secretName')),
+    nameOverride: unlessDefault(chart, name),
+    fullnameOverride: unlessDefault(release.includes(name) ? release : `${release}-${name}`, fullName),
+    'speaker.secretName': unlessDefault(`${fullName}-memberlist`, textAt(findGossipVolume(workload), 'secret', 'secretName')),
   }
 }
 
 /** Returns what the upgrade sets on top of the release's values. */
 export function listValues({ base, differences }: Comparison, { source, helm, objects }: Inventory): HelmValues {
-  const images = base.workloads.map(({ role }) => `${role}.image`).filter((path) => helm && readValue(helm, path))
+  const imagePaths = base.workloads.map(({ role }) => `${role}.image`).filter((path) => helm && readValue(helm, path))
   // Helm refuses to take over CRDs that are not in the release.
-  const isForeign = (name: string) =>
+  const isCrdOutsideRelease = (name: string) =>
     source?.tool.name === 'Helm' && objects.some((object) => nameOf(object) === `${CRD}/${name}` && !isInSource(object, source))
-  const crds = { 'crds.enabled': false, 'crds.clarion': !isForeign('addressclaims.clarion.dev') }
+  const crds = { 'crds.enabled': false, 'crds.clarion': !isCrdOutsideRelease('addressclaims.clarion.dev') }
   return {
     'speaker.moveOnCordon': false,
-    ...Object.fromEntries(images.map((path) => [path, null])),
-    ...(isForeign('ipaddresspools.metallb.io') ? crds : {}),
+    ...Object.fromEntries(imagePaths.map((path) => [path, null])),
+    ...(isCrdOutsideRelease('ipaddresspools.metallb.io') ? crds : {}),
     ...Object.fromEntries(differences.flatMap(({ values = {} }) => Object.entries(values))),
   }
 }

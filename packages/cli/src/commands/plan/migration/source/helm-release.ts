@@ -1,4 +1,4 @@
-/** Helm's record of a release. Nothing else in the cluster tells whether MetalLB is the dependency of another chart, and which values it gets. */
+/** Decodes the Secret in which Helm stores a release. Only that shows whether MetalLB is a subchart, and which values it gets. */
 import { gunzipSync } from 'node:zlib'
 import { at, isPlainObject, mergePatch, type PlainObject, textAt } from '@clarion/kinds'
 import { parseDocument } from 'yaml'
@@ -8,7 +8,10 @@ import { type AnyObject, nameOf } from '../installed/objects.ts'
 export interface HelmRelease {
   readonly revision: number
   readonly chart: { readonly name: string; readonly version: string }
-  /** The keys below which the release's values configure MetalLB. It is empty unless MetalLB is a dependency. */
+  /**
+   * The path of subchart names from the release's chart to MetalLB, and so the prefix of its values. It is empty without a
+   * parent.
+   */
   readonly dependency: readonly string[]
   /** The values that Clarion's chart would get. The defaults of the chart that it replaces are not among them. */
   readonly values: unknown
@@ -16,7 +19,7 @@ export interface HelmRelease {
   readonly ofParent: ReadonlySet<string>
 }
 
-const MAX_BYTES = 64 * 2 ** 20
+const MAX_UNZIPPED_BYTES = 64 * 2 ** 20
 
 const values = z.custom<PlainObject>(isPlainObject).nullish()
 const chartMetadata = z.object({
@@ -31,11 +34,15 @@ const record = z.object({
   manifest: z.string(),
 })
 
-/** Returns undefined if the Secret has no readable record with this workload. No error is passed on, because it could quote a password. */
+/**
+ * Returns undefined unless the Secret has a readable release with this workload. Errors are dropped, as they may quote a
+ * password.
+ */
 export function viewHelmRelease(secret: unknown, workload: AnyObject): HelmRelease | undefined {
   try {
-    const packed = Buffer.from(atob(textAt(secret, 'data', 'release') ?? ''), 'base64')
-    const text = gunzipSync(packed, { maxOutputLength: MAX_BYTES }).toString()
+    // The data is base64-encoded twice: by Helm, and by the Secret.
+    const gzipped = Buffer.from(atob(textAt(secret, 'data', 'release') ?? ''), 'base64')
+    const text = gunzipSync(gzipped, { maxOutputLength: MAX_UNZIPPED_BYTES }).toString()
     return viewRecord(record.parse(JSON.parse(text)), workload)
   } catch {
     return undefined
@@ -58,13 +65,19 @@ function viewRecord({ version, chart, config, manifest }: z.output<typeof record
   }
 }
 
-/** The workload's label names its chart. A parent chart often copies the name and the version of its dependency, though. */
+/**
+ * Whether the release's top chart has rendered the workload, judged by the label helm.sh/chart. The label proves nothing if the
+ * chart has a dependency of its own name, because a parent often copies the name and version of its subchart.
+ */
 function isRenderedBy({ name, version, dependencies }: z.output<typeof chartMetadata>, { metadata }: AnyObject): boolean {
   const label = `${name}-${version.replace('+', '_')}`
   return metadata.labels['helm.sh/chart'] === label && !dependencies?.some((dependency) => dependency.name === name)
 }
 
-/** Helm writes `# Source: parent/charts/metallb/templates/speaker.yaml` above each object. A post-renderer can remove that. */
+/**
+ * Returns an object's Kind/name, and the path of subcharts that rendered it. That comes from Helm's comment
+ * `# Source: parent/charts/metallb/templates/speaker.yaml`, and is undefined if a post-renderer has removed the comment.
+ */
 function viewDocument(text: string): { readonly name: string; readonly charts: readonly string[] | undefined } {
   const document = parseDocument(text)
   const folder = /^# Source: (\S+?)\/templates\//m.exec(text)?.[1]

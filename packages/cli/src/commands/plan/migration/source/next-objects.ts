@@ -1,13 +1,15 @@
-/** The objects that the source has after the migration. */
 import type { Comparison } from '../installed/compare-installed.ts'
 import type { Installed } from '../installed/installed.ts'
 import { type AnyObject, nameOf } from '../installed/objects.ts'
 
-/** A chart begins most names with this one. */
+/** Returns the chart's "fullname", the prefix of most object names: `lb-metallb` for a workload `lb-metallb-speaker`. */
 export const findFullName = ({ workloads }: Installed): string =>
   workloads[0]?.object.metadata.name.replace(/-(controller|speaker)$/, '') ?? ''
 
-/** The chart has the objects of the base under other names, except for the namespace. */
+/**
+ * Lists the objects that Clarion's kustomization or chart would install here, under their final names. The chart has the objects
+ * of the manifest under other names, and no Namespace.
+ */
 export function listNextObjects({ live, base, release, differences }: Comparison): readonly AnyObject[] {
   const omitted = differences.flatMap((difference) => difference.omits ?? []).map(nameOf)
   const patches = differences.flatMap((difference) => difference.patches ?? [])
@@ -19,6 +21,7 @@ export function listNextObjects({ live, base, release, differences }: Comparison
     return String(operations.find(({ path }) => path === '/metadata/name')?.value ?? name)
   }
   const fullName = findFullName(live)
+  // With the fullname `lb`, clarion-bgp becomes lb-bgp, speaker becomes lb-speaker, and metallb-system:view becomes lb:view.
   const nameInChart = ({ metadata }: AnyObject): string =>
     metadata.name.replace(/^clarion-|^(?=(controller|speaker|pod-lister)$)/, `${fullName}-`).replace(/^.*:/, `${fullName}:`)
   return base.objects

@@ -1,4 +1,6 @@
-/** Reads what the steps must know of frr-k8s: which sessions it runs, and which of its objects have come with MetalLB. */
+/**
+ * Reads which BGP sessions frr-k8s runs, and which of its objects were installed with MetalLB. The migration's steps need both.
+ */
 import type { ClusterFacts } from '@clarion/cluster'
 import { peersOn, readConfig } from '@clarion/core'
 import { type ClusterConnection, type FrrConfiguration, readFrrConfigurations } from '@clarion/diagnosis'
@@ -14,11 +16,11 @@ import { CRD, findSource, isInSource } from './source.ts'
 export interface FrrK8s {
   readonly namespace: string
   readonly podLabels: Readonly<Record<string, string>>
-  /** These have come with MetalLB, and would go with it. There are none if frr-k8s has its own installation. */
+  /** The objects of frr-k8s that were installed with MetalLB, and would go with it. A separately installed frr-k8s has none. */
   readonly bundled: readonly AnyObject[]
-  /** MetalLB has written these. */
+  /** The FRRConfigurations that MetalLB has written. */
   readonly generated: readonly FrrConfiguration[]
-  /** frr-k8s must stay for these. */
+  /** All other FRRConfigurations. If there are any, frr-k8s must stay installed. */
   readonly handwritten: readonly FrrConfiguration[]
   /** Whether MetalLB has BGPPeers, and leaves their sessions to frr-k8s. */
   readonly runsSessions: boolean
@@ -27,13 +29,14 @@ export interface FrrK8s {
 
 export interface PeeredNode {
   readonly name: string
-  /** Clarion reports a session by the name of its BGPPeer, and FRR by its router. */
+  /** The names of the node's BGPPeers, by which Clarion reports its sessions. */
   readonly peers: readonly string[]
+  /** The node's BGP neighbours, by which FRR reports its sessions. */
   readonly routers: readonly string[]
 }
 
 interface FrrK8sReading {
-  /** It is undefined if nothing needs frr-k8s. The migration may then delete it at any time. */
+  /** This is undefined if nothing is known to need frr-k8s. The migration may then delete it at any time. */
   readonly frrK8s?: FrrK8s
   readonly unread: readonly string[]
 }
@@ -45,12 +48,12 @@ const USUAL_POD_LABELS = { app: 'frr-k8s' }
 
 export async function readFrrK8s(
   client: Client,
-  compared: Comparison,
+  comparison: Comparison,
   inventory: Inventory,
   { facts, unread: unreadKinds }: Pick<ClusterConnection, 'facts' | 'unread'>,
 ): Promise<FrrK8sReading> {
-  const speaker = findWorkload(compared.live, 'speaker')
-  const namespace = speaker?.flags.get('frrk8s-namespace') || speaker?.env.get('FRRK8S_NAMESPACE') || compared.live.namespace
+  const speaker = findWorkload(comparison.live, 'speaker')
+  const namespace = speaker?.flags.get('frrk8s-namespace') || speaker?.env.get('FRRK8S_NAMESPACE') || comparison.live.namespace
   const runsSessions = speaker?.env.get('METALLB_BGP_TYPE') === 'frr-k8s' && Boolean(facts.config.bgp?.peers.length)
   const configurations = await readFrrConfigurations(client)
   if ('failure' in configurations) return { unread: runsSessions ? [`frr-k8s' sessions: ${configurations.failure}`] : [] }
@@ -58,9 +61,9 @@ export async function readFrrK8s(
     configuration.node !== undefined && configuration.namespace === namespace ? 'generated' : 'handwritten',
   )
   if (!runsSessions && handwritten.length === 0) return { unread: [] }
-  const { objects, unread } = await readParts(client, namespace, listNextObjects(compared))
+  const { objects, unread } = await readFrrK8sObjects(client, namespace, listNextObjects(comparison))
   const daemonSet = objects.find(({ kind }) => kind === 'DaemonSet')
-  const isBundled = daemonSet !== undefined && namespace === compared.live.namespace && comesWithMetalLB(daemonSet, inventory)
+  const isBundled = daemonSet !== undefined && namespace === comparison.live.namespace && comesWithMetalLB(daemonSet, inventory)
   const frrK8s = {
     namespace,
     podLabels: daemonSet ? workloadObject.parse(daemonSet).spec.selector.matchLabels : USUAL_POD_LABELS,
@@ -70,40 +73,46 @@ export async function readFrrK8s(
     runsSessions,
     nodes: listPeeredNodes(generated, facts),
   }
-  // An unread node would count as gone, and the steps would end all sessions at once.
-  const blind = runsSessions ? ['Node', 'Pod'].flatMap((kind) => unreadKinds.get(kind) ?? []) : []
-  return { frrK8s, unread: [...unread, ...blind.map(({ message }) => `the nodes of frr-k8s' sessions: ${message}`)] }
+  // Nodes and Pods must be readable. Otherwise the nodes could count as gone, and the steps would end all sessions at once.
+  const readFailures = runsSessions ? ['Node', 'Pod'].flatMap((kind) => unreadKinds.get(kind) ?? []) : []
+  return { frrK8s, unread: [...unread, ...readFailures.map(({ message }) => `the nodes of frr-k8s' sessions: ${message}`)] }
 }
 
-/** kubectl leaves no mark, so without a source an object counts unless Helm or an operator owns it. */
+/**
+ * Whether the object was installed with MetalLB. kubectl leaves no mark, so for a MetalLB that no tool prunes, every object
+ * counts that neither Helm nor an operator owns.
+ */
 function comesWithMetalLB(object: AnyObject, { source, helm }: Inventory): boolean {
   if (source !== undefined) return isInSource(object, source) && !helm?.ofParent.has(nameOf(object))
   return findSource(object, 'Helm') === undefined && object.metadata.ownerReferences.length === 0
 }
 
-/** The chart and the manifest have no label in common, but all names contain frr-k8s. So can the names of MetalLB's own objects. */
-async function readParts(
+/**
+ * Finds the objects of frr-k8s by their names, because its chart and its manifest have no label in common. `metalLBObjects` are
+ * excluded, because their names can contain "frr-k8s" too.
+ */
+async function readFrrK8sObjects(
   client: Client,
   namespace: string,
-  ofMetalLB: readonly AnyObject[],
+  metalLBObjects: readonly AnyObject[],
 ): Promise<{ readonly objects: readonly AnyObject[]; readonly unread: readonly string[] }> {
-  const listed = await readQueries(client, queryParts(namespace), { isMetadataOnly: true })
-  const named = listed.objects
+  const listed = await readQueries(client, frrK8sQueries(namespace), { isMetadataOnly: true })
+  const matching = listed.objects
     .map((object) => anyObject.parse(object))
-    .filter((object) => /frr-?k8s/.test(object.metadata.name) && !findNamesake(ofMetalLB, object))
-  // frr-k8s fills its empty Secret again, so the way back does not need the content.
-  const { secrets = [], others = [] } = Object.groupBy(named, ({ kind }) => (kind === 'Secret' ? 'secrets' : 'others'))
-  const whole = await readQueries(
+    .filter((object) => /frr-?k8s/.test(object.metadata.name) && !findNamesake(metalLBObjects, object))
+  // The Secret's content is not read. After a rollback, frr-k8s fills the empty Secret again.
+  const { secrets = [], others = [] } = Object.groupBy(matching, ({ kind }) => (kind === 'Secret' ? 'secrets' : 'others'))
+  const complete = await readQueries(
     client,
     others.map(({ apiVersion, kind, metadata }) => ({ apiVersion, kind, ...metadata })),
   )
   return {
-    objects: [...whole.objects.map((object) => anyObject.parse(object)), ...secrets],
-    unread: [...listed.unread, ...whole.unread].map(([kind, why]) => `frr-k8s' ${kind} objects: ${why}`),
+    objects: [...complete.objects.map((object) => anyObject.parse(object)), ...secrets],
+    unread: [...listed.unread, ...complete.unread].map(([kind, why]) => `frr-k8s' ${kind} objects: ${why}`),
   }
 }
 
-const queryParts = (namespace: string): readonly Query[] => [
+const frrK8sQueries = (namespace: string): readonly Query[] => [
   ...['DaemonSet', 'Deployment'].map((kind) => ({ apiVersion: 'apps/v1', kind, namespace })),
   ...['ConfigMap', 'Service', 'ServiceAccount'].map((kind) => ({ apiVersion: 'v1', kind, namespace })),
   ...['Role', 'RoleBinding'].map((kind) => ({ apiVersion: RBAC, kind, namespace })),
@@ -113,13 +122,16 @@ const queryParts = (namespace: string): readonly Query[] => [
   { apiVersion: 'v1', kind: 'Secret', namespace, name: 'frr-k8s-webhook-server-cert' },
 ]
 
-/** An FRRConfiguration outlives its node and its speaker. Nobody would take its sessions over, so no step may wait for them. */
+/**
+ * Lists the nodes whose sessions must be handed over. It skips FRRConfigurations whose node or speaker is gone: nobody would take
+ * those sessions over, so a step that waited for them would fail.
+ */
 function listPeeredNodes(
   generated: readonly FrrConfiguration[],
   { config, nodes, speakers }: ClusterFacts,
 ): readonly PeeredNode[] {
-  const read = readConfig(config, { nodes })
-  const bgp = 'config' in read ? read.config.bgp : undefined
+  const result = readConfig(config, { nodes })
+  const bgp = 'config' in result ? result.config.bgp : undefined
   const withSpeaker = new Set(Array.from(speakers.values(), ({ node }) => node))
   return generated.flatMap(({ node: name = '', routers }) => {
     const node = nodes.get(name)
@@ -132,4 +144,5 @@ function listPeeredNodes(
   })
 }
 
+/** Whether the migration removes frr-k8s. */
 export const isRemoved = ({ bundled, handwritten }: FrrK8s): boolean => bundled.length > 0 && handwritten.length === 0

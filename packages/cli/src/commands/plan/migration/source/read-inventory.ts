@@ -1,4 +1,7 @@
-/** Reads which objects exist, and whose they are. It requests only their metadata, so the only Secret that it opens is Helm's record. */
+/**
+ * Reads the objects that a migration could add or delete, and finds the tool that manages them. It requests only their metadata,
+ * so the only Secrets whose content it sees are Helm's records of the release.
+ */
 import { FRR_K8S_API } from '@clarion/diagnosis'
 import { at, withQuery } from '@clarion/kinds'
 import type { ApiClient } from '@clarion/kube'
@@ -11,7 +14,7 @@ import { listNextObjects } from './next-objects.ts'
 import { CRD, findSource, type Source } from './source.ts'
 
 export interface Inventory {
-  /** It is undefined if nothing prunes MetalLB's objects. */
+  /** The Helm release or GitOps source that contains MetalLB. It is undefined if no tool prunes MetalLB's objects. */
   readonly source: Source | undefined
   readonly helm: HelmRelease | undefined
   readonly objects: readonly AnyObject[]
@@ -27,17 +30,18 @@ export async function readInventory(client: Client, comparison: Comparison): Pro
   const { live, owner } = comparison
   const workload = findLeading(live)?.object
   if (workload === undefined || owner === undefined) return { source: undefined, helm: undefined, objects: [], unread: new Map() }
-  const marked = findSource(workload, owner.manager)
-  const source = marked && (await mayPrune(client, marked)) ? marked : undefined
-  const vital = source === undefined ? [] : queryVitalKinds(live.namespace)
-  const added = listNextObjects(comparison)
-    .filter(({ kind }) => !vital.some((object) => object.kind === kind))
+  const markedSource = findSource(workload, owner.manager)
+  const source = markedSource && (await mayPrune(client, markedSource)) ? markedSource : undefined
+  const vitalQueries = source === undefined ? [] : queryVitalKinds(live.namespace)
+  const nextQueries = listNextObjects(comparison)
+    .filter(({ kind }) => !vitalQueries.some((object) => object.kind === kind))
     .map(({ apiVersion, kind, metadata: { name, namespace } }) => ({ apiVersion, kind, name, namespace }))
-  const { objects, unread } = await readQueries(client, [...vital, ...added], { isMetadataOnly: true })
+  const { objects, unread } = await readQueries(client, [...vitalQueries, ...nextQueries], { isMetadataOnly: true })
   const helm = source?.tool.name === 'Helm' ? await readHelmRelease(client, source, workload) : undefined
   return { source, helm, objects: objects.map((object) => anyObject.parse(object)), unread }
 }
 
+/** Returns queries for the objects whose deletion by a pruning tool could lose data. */
 const queryVitalKinds = (namespace: string): readonly Query[] => [
   { apiVersion: 'v1', kind: 'Namespace', name: namespace },
   ...[...CONFIGURATION_KINDS, 'AddressPool'].map((kind) => ({
@@ -50,7 +54,7 @@ const queryVitalKinds = (namespace: string): readonly Query[] => [
   { apiVersion: 'apiextensions.k8s.io/v1', kind: CRD },
 ]
 
-/** Only Flux can rule it out. With Argo CD, any manual sync can prune. */
+/** Only a Flux Kustomization with `prune: false` rules pruning out. With Argo CD, any manual sync can prune. */
 async function mayPrune(client: Client, { tool, name, namespace }: Source): Promise<boolean> {
   if (tool.name !== 'Flux' || namespace === undefined) return true
   const query = { apiVersion: 'kustomize.toolkit.fluxcd.io/v1', kind: 'Kustomization', name, namespace }
@@ -58,7 +62,10 @@ async function mayPrune(client: Client, { tool, name, namespace }: Source): Prom
   return at(objects[0], 'spec', 'prune') !== false
 }
 
-/** By default Flux stores the record beside its HelmRelease. */
+/**
+ * Looks for Helm's release Secret in the release's namespace, and then in that of the HelmRelease, where Flux stores it by
+ * default.
+ */
 async function readHelmRelease(client: Client, source: Source, workload: AnyObject): Promise<HelmRelease | undefined> {
   const query = { labelSelector: `owner=helm,status!=superseded,name=${source.name}` }
   const namespaces = [source.namespace, workload.metadata.labels['helm.toolkit.fluxcd.io/namespace']]
@@ -71,7 +78,10 @@ async function readHelmRelease(client: Client, source: Source, workload: AnyObje
   return undefined
 }
 
-/** An upgrade that has failed may have been rolled out all the same, so no record tells then which values run. */
+/**
+ * Returns the Secret of the newest revision if that is deployed. A failed upgrade may have been rolled out all the same, so after
+ * one it is unknown which values are in effect.
+ */
 function findRunningRevision(secrets: readonly unknown[]): unknown {
   const readLabel = (secret: unknown, key: string) => at(secret, 'metadata', 'labels', key)
   const [newest] = secrets.toSorted((a, b) => Number(readLabel(b, 'version')) - Number(readLabel(a, 'version')))

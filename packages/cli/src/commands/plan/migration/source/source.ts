@@ -11,9 +11,13 @@ export interface Tool {
   readonly name: Manager
   /** Returns the name of the object's source, and its namespace if it has one. */
   readonly readMarks: (metadata: AnyObject['metadata']) => readonly (string | undefined)[]
-  /** This annotation stops the tool from deleting an object. */
+  /**
+   * The annotation that stops the tool from deleting an object. With `isList`, its value is a comma-separated list of options.
+   */
   readonly keep?: { readonly key: string; readonly value: string; readonly isList?: boolean }
-  /** Whether it would mark an existing object that is new in the source, and so delete it later. The default is yes. */
+  /**
+   * Whether the tool takes over an existing object that appears in its source, and so may delete it later. The default is yes.
+   */
   readonly adopts?: (object: AnyObject) => boolean
 }
 
@@ -52,7 +56,9 @@ export interface Source {
   readonly namespace: string | undefined
 }
 
-/** Flux, K3s and k0s install charts as Helm releases, so Helm's marks count where the manager has left none of its own. */
+/**
+ * Finds the workload's source. Helm's annotations are the fallback, because Flux, K3s and k0s install charts as Helm releases.
+ */
 export function findSource(workload: AnyObject, manager: Manager): Source | undefined {
   for (const tool of [...OTHER_TOOLS.filter(({ name }) => name === manager), HELM]) {
     const [name, namespace] = tool.readMarks(workload.metadata)
@@ -72,7 +78,9 @@ export function isKept({ metadata }: AnyObject, { keep }: Tool): boolean {
   return options.some((option) => option.trim() === keep.value)
 }
 
-/** Returns the argument of `kubectl annotate`. Other options in the same annotation stay. */
+/**
+ * Returns the `key=value` for `kubectl annotate` that protects the object from pruning. Other options in that annotation stay.
+ */
 export function writeKeep({ metadata }: AnyObject, { key, value, isList }: NonNullable<Tool['keep']>): string {
   const others = isList ? metadata.annotations[key] : undefined
   return `${key}=${others ? `${others},` : ''}${value}`

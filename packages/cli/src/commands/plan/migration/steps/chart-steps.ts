@@ -1,4 +1,4 @@
-/** The steps for a MetalLB that comes from a chart. */
+/** Writes the steps of the migration and the rollback for a MetalLB that was installed from a Helm chart. */
 import { VERSION } from '@clarion/program'
 import { toCommand } from '../../../../output/shell.ts'
 import { someOf } from '../../render.ts'
@@ -12,16 +12,21 @@ import { CONFIGURATION_KINDS } from '../source/read-inventory.ts'
 import { type Commands, fetchIfMissing, type StepOptions, type Steps, save, step, tellObsolete } from './commands.ts'
 import { restoreMetalLB, revertSource } from './frr-k8s-steps.ts'
 
-const VALUES = 'metallb-values.yaml'
+const VALUES_FILE = 'metallb-values.yaml'
 const CHART = `Clarion's chart metallb ${VERSION} (docs/gitops.md names its repository)`
-const CORDON = 'With moveOnCordon=false, IPs stay on a cordoned node as they do today.'
-const CAUTIONS = `Make sure that ${VALUES} is the file of this cluster. If Helm 4 reports a conflict, add --force-conflicts.`
+const CORDON_NOTE = 'With moveOnCordon=false, IPs stay on a cordoned node as they do today.'
+const CAUTIONS = `Make sure that ${VALUES_FILE} is the file of this cluster. If Helm 4 reports a conflict, add --force-conflicts.`
 
+/** Returns a `helm upgrade` command with these further arguments. */
 type Upgrade = (...args: readonly string[]) => string
+/** The upgrade to Clarion (`there`), and the one back to MetalLB. */
 type Upgrades = Readonly<Record<'there' | 'back', Step>>
 
-/** The cluster does not know where a chart came from. The shell refuses the command while the variable is unset. */
-const expand = (variable: string): string => `"\${${variable}:?}"`
+/**
+ * Returns a shell expansion that fails while the variable is unset. The operator supplies a chart's location this way, because
+ * the cluster does not record it.
+ */
+const requiredVariable = (variable: string): string => `"\${${variable}:?}"`
 
 export function listChartSteps(change: SourceChange, commands: Commands, { files }: StepOptions): Steps {
   const { owner, source, helm } = change
@@ -31,26 +36,27 @@ export function listChartSteps(change: SourceChange, commands: Commands, { files
   const text = [
     `${place}, replace MetalLB's chart with ${CHART}, and keep the release name ${change.release}; ${NEVER_UNINSTALL}.`,
     ...(helm?.dependency.length === 0 ? [] : ['If MetalLB is a dependency of your chart, change only that dependency.']),
-    `Keep your values, and set ${showValues(nestValues(change))}. ${CORDON}`,
+    `Keep your values, and set ${showValues(nestValues(change))}. ${CORDON_NOTE}`,
     ...(helm ? [] : ['Remove controller.image and speaker.image. If you have crds.enabled=false, set crds.clarion=true.']),
   ]
   return {
     steps: [...commands.clearWay, step(text.join(' ') + tellObsolete(change))],
-    stepsBack: restoreMetalLB(change, commands, revertSource(`MetalLB's value ${holdSpeakers(helm)}`)),
+    stepsBack: restoreMetalLB(change, commands, revertSource(`MetalLB's value ${onDeleteSetting(helm)}`)),
   }
 }
 
-const holdSpeakers = (helm: HelmRelease | undefined): string =>
+const onDeleteSetting = (helm: HelmRelease | undefined): string =>
   [...(helm?.dependency ?? []), 'speaker.updateStrategy.type=OnDelete'].join('.')
 
+/** Prefixes the values with the subchart's name if MetalLB is a dependency of another chart. */
 const nestValues = ({ values, helm }: SourceChange): HelmValues =>
   Object.fromEntries(Object.entries(values).map(([path, value]) => [[...(helm?.dependency ?? []), path].join('.'), value]))
 
 function listHelmSteps(change: SourceChange, name: string, helm: HelmRelease, commands: Commands, files: ReleaseFiles): Steps {
-  const upgrade: Upgrade = (...args) => commands.helm('upgrade', name, '--reset-values', '--values', VALUES, ...args)
-  // A failed upgrade adds a revision with other values, and its repetition must still pass the comparison.
+  const upgrade: Upgrade = (...args) => commands.helm('upgrade', name, '--reset-values', '--values', VALUES_FILE, ...args)
+  // The revision is pinned. A failed upgrade adds a revision with other values, and a retry must still match the saved file.
   const getValues = commands.helm('get', 'values', name, `--revision=${helm.revision}`, '-o', 'yaml')
-  const ifSaved = (command: string) => `${getValues} | cmp - ${VALUES} && ${command}`
+  const ifValuesSaved = (command: string) => `${getValues} | cmp - ${VALUES_FILE} && ${command}`
   const settings = Object.entries(nestValues(change)).flatMap(([path, value]) => [
     '--set-json',
     `${path}=${JSON.stringify(value)}`,
@@ -59,24 +65,24 @@ function listHelmSteps(change: SourceChange, name: string, helm: HelmRelease, co
   const { there, back } = hasParent
     ? upgradeParentChart(helm, upgrade, settings)
     : upgradeRelease(helm, upgrade, [...settings, files.chart.path])
-  const wayBack = {
+  const rollback = {
     restore: back,
-    restoreHeld: step(back.text, ...back.commands.map((command) => `${command} ${toCommand(['--set', holdSpeakers(helm)])}`)),
+    restoreHeld: step(back.text, ...back.commands.map((command) => `${command} ${toCommand(['--set', onDeleteSetting(helm)])}`)),
     endHold: step('The last command ends OnDelete.', ...back.commands),
   }
-  const notes = `Keep the values of --set-json for later upgrades. ${CORDON}${tellObsolete(change)}`
+  const notes = `Keep the values of --set-json for later upgrades. ${CORDON_NOTE}${tellObsolete(change)}`
   const saveValues = step(
     "Save the release's values. If an older file is in the way, rename it, because the upgrade does not start with other values. Keep the file out of Git, because it can contain passwords.",
-    save(getValues, VALUES),
+    save(getValues, VALUES_FILE),
   )
   return {
     steps: [
       ...(hasParent ? [] : fetchIfMissing(files.chart, files)),
       saveValues,
       ...commands.clearWay,
-      step(`${there.text} ${notes}`, ...there.commands.map(ifSaved)),
+      step(`${there.text} ${notes}`, ...there.commands.map(ifValuesSaved)),
     ],
-    stepsBack: [keepConfiguration(change, commands), ...restoreMetalLB(change, commands, wayBack)],
+    stepsBack: [keepConfiguration(change, commands), ...restoreMetalLB(change, commands, rollback)],
   }
 }
 
@@ -88,13 +94,13 @@ function upgradeRelease({ chart }: HelmRelease, upgrade: Upgrade, args: readonly
     ),
     back: step(
       `Set FORMER_CHART to where the chart ${show(chart.name)} came from, such as metallb/metallb, and return to it. ${CAUTIONS}`,
-      `${upgrade(`--version=${chart.version}`)} ${expand('FORMER_CHART')}`,
+      `${upgrade(`--version=${chart.version}`)} ${requiredVariable('FORMER_CHART')}`,
     ),
   }
 }
 
 function upgradeParentChart({ chart, dependency, ofParent }: HelmRelease, run: Upgrade, settings: readonly string[]): Upgrades {
-  const folder = expand('PARENT_CHART')
+  const folder = requiredVariable('PARENT_CHART')
   const upgrade: Upgrade = (...args) => `helm dependency update ${folder} && ${run(...args)} ${folder}`
   return {
     there: step(
@@ -107,9 +113,9 @@ function upgradeParentChart({ chart, dependency, ofParent }: HelmRelease, run: U
 
 function keepConfiguration({ live }: SourceChange, { kubectl }: Commands): Step {
   const kinds = CONFIGURATION_KINDS.map((kind) => `${kind}.metallb.io`).join()
-  const ofClarion = ['-l', 'app.kubernetes.io/part-of=clarion']
+  const clarionSelector = ['-l', 'app.kubernetes.io/part-of=clarion']
   return step(
     "Keep any pools, advertisements and peers that you have added to Clarion's values.",
-    kubectl('-n', live.namespace, 'annotate', '--overwrite', kinds, ...ofClarion, 'helm.sh/resource-policy=keep'),
+    kubectl('-n', live.namespace, 'annotate', '--overwrite', kinds, ...clarionSelector, 'helm.sh/resource-policy=keep'),
   )
 }

@@ -1,4 +1,4 @@
-/** The parts from which the steps are made. Each word from the cluster is quoted for the shell. */
+/** The shell commands and steps that all kinds of migration share. Each word from the cluster is quoted for the shell. */
 
 import { basename } from 'node:path'
 import { leaseName } from '@clarion/core'
@@ -25,18 +25,23 @@ export const step = (text: string, ...commands: readonly string[]): Step => ({ t
 export const optionalStep = (text: string, commands: readonly string[]): readonly Step[] =>
   commands.length > 0 ? [{ text, commands }] : []
 
-/** The file can hold passwords. It never replaces another one, such as the first snapshot. */
+/**
+ * Redirects a command's output to a file that only its owner can read, because it can contain passwords. An existing file is not
+ * overwritten, so a repeated step cannot destroy the first snapshot.
+ */
 export const save = (command: string, file: string): string => `(umask 077; set -o noclobber; ${command} > ${file})`
 
 export interface Commands extends Pick<ClusterCommands, 'kubectl' | 'helm' | 'clarion'> {
   call(call: KubectlCall): string
+  /** Runs the kubectl calls that the differences need before the migration. It is empty if there are none. */
   readonly clearWay: readonly Step[]
   readonly awaitRollout: Step
   readonly awaitClarion: Step
+  /** Deletes Clarion's data and objects at the end of a rollback. */
   readonly removeAdded: Step
 }
 
-/** Every command goes to the cluster that the plan has read. */
+/** Builds commands with the plan's --kubeconfig and --context, so that they go to the cluster that it has read. */
 export function commandsFor(change: SourceChange, { kubeconfig, context, lbClass = '' }: StepOptions): Commands {
   const { live, base, differences, source } = change
   const { kubectl, helm, clarion } = commandsAt({ kubeconfig, context, lbClass, namespace: live.namespace })
@@ -46,10 +51,10 @@ export function commandsFor(change: SourceChange, { kubeconfig, context, lbClass
   const leftovers = [...listLeftovers(change).map(nameForKubectl), `Lease/${leaseName(lbClass)}`]
   const workloads = pairWorkloads(live, base).map(({ theirs }) => nameOf(theirs.object))
   const rollouts = workloads.map((name) => kubectl('-n', live.namespace, 'rollout', 'status', name))
-  // After a failed step, MetalLB's own workloads would be "successfully rolled out".
+  // `rollout status` alone would also succeed if an earlier step had failed and the workloads still ran MetalLB.
   const checks = workloads.map((name) => {
-    const complain = toCommand(['echo', `${name} does not run Clarion`])
-    return `(${kubectl('-n', live.namespace, 'get', name, '-o', 'jsonpath={..env}')} | grep -q CLARION_ || { ${complain}; false; })`
+    const printError = toCommand(['echo', `${name} does not run Clarion`])
+    return `(${kubectl('-n', live.namespace, 'get', name, '-o', 'jsonpath={..env}')} | grep -q CLARION_ || { ${printError}; false; })`
   })
   return {
     kubectl,
@@ -70,7 +75,10 @@ export function commandsFor(change: SourceChange, { kubeconfig, context, lbClass
   }
 }
 
-/** The way back can lead to a newer MetalLB, which has more CRDs, and other names for its Secret, Service and ConfigMap. */
+/**
+ * Lists the objects that the migration adds, and that a rollback must delete itself. MetalLB's CRDs, Secrets, Services and
+ * ConfigMaps stay, because the rollback may install a newer MetalLB that uses the same names.
+ */
 function listLeftovers({ added, source }: SourceChange): readonly AnyObject[] {
   const isPruned = source !== undefined && source.tool.name !== 'Argo CD' // Argo CD prunes only on request.
   return added.filter(({ kind, metadata }) =>

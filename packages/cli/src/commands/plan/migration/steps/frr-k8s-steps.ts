@@ -1,10 +1,11 @@
 /**
- * frr-k8s runs the BGP sessions outside of the speakers' pods, so a rollout of the speakers passes them on in neither direction.
+ * Writes the steps that move BGP sessions between frr-k8s and Clarion. frr-k8s runs them outside the speakers' pods, so a rollout
+ * of the speakers does not move them.
  *
- *     there   keep frr-k8s, replace all speakers, hand the sessions over node by node, remove frr-k8s
- *     back    restore frr-k8s while the speakers are held, replace the speakers node by node, end the hold
+ *     migration   keep frr-k8s, replace all speakers, hand the sessions over node by node, remove frr-k8s
+ *     rollback    restore frr-k8s while OnDelete holds the speakers back, replace them node by node, end OnDelete
  *
- * Each node has its own line, which waits for its sessions. The first failure ends the step, and the step can be repeated.
+ * Each node has its own command, which waits for its sessions. The first failure ends the step, and the step can be repeated.
  */
 import { SESSION_PREFIX } from '@clarion/kinds'
 import { toCommand } from '../../../../output/shell.ts'
@@ -16,16 +17,19 @@ import { protectObjects, type SourceChange } from '../source/compare-sets.ts'
 import { type FrrK8s, isRemoved } from '../source/read-frr-k8s.ts'
 import { type Commands, optionalStep, step } from './commands.ts'
 
-/** A router can refuse a neighbour for some minutes after its session has failed. */
+/** How long a step waits for a session. A router can refuse a neighbour for some minutes after its session has failed. */
 const WAIT_SECONDS = 300
 const TIMEOUT = `--timeout=${WAIT_SECONDS}s`
-/** A session counts after 20 s, because its routes can come seconds later, and FRR may reset it once if BFD came up first. */
+/**
+ * Filters vtysh's output for a session that has been up for 20 s. Routes can come seconds after the session, and FRR may reset it
+ * once if BFD came up first.
+ */
 const HAS_LASTED = "grep 'BGP state = Established' | grep -v 'up for 00:00:[01]'"
 const IF_STUCK = `If a session is not up within ${WAIT_SECONDS / 60} minutes, the commands stop, and the other nodes still serve. Repair it, or take it out of its line, and repeat this step.`
 const CONFIGURATIONS = 'frrconfigurations.frrk8s.metallb.io'
 
-/** The body runs in a subshell, so neither its variables nor `exit` reach the operator's shell. */
-const define = (name: string, ...commands: readonly string[]): string => `${name}() (${commands.join(' && ')})`
+/** Defines a shell function. Its body runs in a subshell, so neither its variables nor `exit` reach the operator's shell. */
+const shellFunction = (name: string, ...commands: readonly string[]): string => `${name}() (${commands.join(' && ')})`
 
 export function keepFrrK8s({ frrK8s, source, live }: SourceChange, { kubectl, call }: Commands): readonly Step[] {
   if (frrK8s === undefined) return []
@@ -60,12 +64,13 @@ export function leaveFrrK8s({ frrK8s, live, source }: SourceChange, commands: Co
   ]
 }
 
-function handOver({ namespace, nodes, generated }: FrrK8s, ofSpeakers: string, { kubectl }: Commands): readonly Step[] {
+/** For each node, deletes MetalLB's FRRConfiguration, and waits until Clarion's speaker reports its sessions as up. */
+function handOver({ namespace, nodes, generated }: FrrK8s, speakerNamespace: string, { kubectl }: Commands): readonly Step[] {
   const remove = (...names: readonly string[]) =>
     kubectl('-n', namespace, 'delete', '--ignore-not-found', CONFIGURATIONS, ...names)
-  const awaitPeer = `${kubectl('-n', ofSpeakers, 'wait', TIMEOUT)} "--for=condition=${SESSION_PREFIX}$peer" "configurationstates.metallb.io/speaker-$node"`
-  const idle = generated.filter(({ node }) => !nodes.some(({ name }) => name === node))
-  const definition = define(
+  const awaitPeer = `${kubectl('-n', speakerNamespace, 'wait', TIMEOUT)} "--for=condition=${SESSION_PREFIX}$peer" "configurationstates.metallb.io/speaker-$node"`
+  const unusedConfigurations = generated.filter(({ node }) => !nodes.some(({ name }) => name === node))
+  const definition = shellFunction(
     'hand_over',
     'node=$1',
     'shift',
@@ -77,12 +82,15 @@ function handOver({ namespace, nodes, generated }: FrrK8s, ofSpeakers: string, {
     [
       ...(nodes.length > 0 ? [definition] : []),
       ...nodes.map(({ name, peers }) => toCommand(['hand_over', name, ...peers])),
-      ...(idle.length > 0 ? [remove(...idle.map(({ name }) => name))] : []),
+      ...(unusedConfigurations.length > 0 ? [remove(...unusedConfigurations.map(({ name }) => name))] : []),
     ],
   )
 }
 
-/** An FRRConfiguration that is left means that the hand-over has stopped, or that somebody has written one since the plan. */
+/**
+ * Returns the step that deletes frr-k8s, or says why it stays. The command refuses while any FRRConfiguration exists: then the
+ * hand-over is incomplete, or somebody has written a new one since the plan.
+ */
 function removeFrrK8s(frrK8s: FrrK8s, { kubectl }: Commands): Step {
   const { namespace, bundled, handwritten } = frrK8s
   if (!isRemoved(frrK8s)) {
@@ -101,12 +109,16 @@ function removeFrrK8s(frrK8s: FrrK8s, { kubectl }: Commands): Step {
 export interface WayBack {
   /** Restores everything at once. */
   readonly restore: Step
-  /** Restores it with the update strategy OnDelete for the speakers. */
+  /** Restores MetalLB with the update strategy OnDelete, so that Clarion's speaker pods keep running. */
   readonly restoreHeld: Step
+  /** Gives the speakers their usual update strategy back. */
   readonly endHold: Step
 }
 
-/** MetalLB's speakers are Ready without a session, so a rolling update would remove all routes before frr-k8s has started. */
+/**
+ * Returns the steps of the rollback. With frr-k8s they replace the speakers node by node. MetalLB's speakers are Ready without a
+ * session, so a rolling update would withdraw all routes before frr-k8s has started.
+ */
 export function restoreMetalLB(
   { frrK8s, live }: SourceChange,
   commands: Commands,
@@ -121,7 +133,7 @@ export function restoreMetalLB(
       `${restoreHeld.text} With OnDelete, Clarion's speakers keep their sessions while frr-k8s starts.`,
       ...restoreHeld.commands,
     ),
-    // The hold ends in the same step, so that it cannot end after a node has failed.
+    // OnDelete ends in the same step, so a failure on one node also stops the remaining speakers from being rolled.
     step(
       `Replace the speakers node by node. Each line names a node and its routers, so correct the lines if these have changed. ${IF_STUCK} ${endHold.text}`,
       ...webhooks.map((webhook) => commands.kubectl('-n', frrK8s.namespace, 'rollout', 'status', nameOf(webhook), TIMEOUT)),
@@ -135,37 +147,46 @@ export function restoreMetalLB(
 
 type Pods = Pick<FrrK8s, 'namespace' | 'podLabels'>
 
-/** The commands ask FRR itself, because a BGPSessionState can be two minutes old, and older releases of frr-k8s write none. */
+/**
+ * Defines `hand_back NODE ROUTER...`, which replaces one speaker and waits for its sessions. It queries FRR directly, because a
+ * BGPSessionState can be two minutes old, and older releases of frr-k8s write none.
+ */
 function defineHandBack(frrK8s: FrrK8s, speakers: Pods, { kubectl }: Commands): readonly string[] {
   const onNode = ({ namespace, podLabels }: Pods) => {
     const selector = Object.entries(podLabels).map(([key, value]) => `${key}=${value}`)
     return `${kubectl('-n', namespace)} "$@" ${toCommand(['pods', '-l', selector.join()])} "--field-selector=spec.nodeName=$node"`
   }
-  const askFrr = `${kubectl('-n', frrK8s.namespace, 'exec')} "$(on_frr get -o name)" -c frr -- timeout 10 vtysh -c "show bgp vrf all neighbors $1"`
+  const showNeighbor = `${kubectl('-n', frrK8s.namespace, 'exec')} "$(on_frr get -o name)" -c frr -- timeout 10 vtysh -c "show bgp vrf all neighbors $1"`
   const giveUp = '{ echo "$node has no session with $1: $answer"; exit 1; }'
   const replace = [
-    `on_frr wait --for=condition=Initialized ${TIMEOUT}`, // The node has pulled the images then.
+    `on_frr wait --for=condition=Initialized ${TIMEOUT}`, // An initialized pod shows that the node has pulled the images.
     `on_speaker delete ${TIMEOUT}`,
-    ...(isRemoved(frrK8s) ? [`on_frr delete ${TIMEOUT}`] : []), // FRR's BFD daemon has aborted if Clarion had its port.
+    // FRR needs a restart, because its BFD daemon has aborted if Clarion held the BFD port.
+    ...(isRemoved(frrK8s) ? [`on_frr delete ${TIMEOUT}`] : []),
   ]
   return [
-    define('on_speaker', onNode(speakers)),
-    define('on_frr', onNode(frrK8s)),
-    define('replace_speaker', `case $(on_speaker get -o 'jsonpath={..env}') in *CLARION_*) ${replace.join(' && ')};; esac`),
-    define(
+    shellFunction('on_speaker', onNode(speakers)),
+    shellFunction('on_frr', onNode(frrK8s)),
+    shellFunction(
+      'replace_speaker',
+      `case $(on_speaker get -o 'jsonpath={..env}') in *CLARION_*) ${replace.join(' && ')};; esac`,
+    ),
+    shellFunction(
       'await_session',
       `end=$(($(date +%s) + ${WAIT_SECONDS}))`,
-      `until answer=$(${askFrr} 2>&1) && echo "$answer" | ${HAS_LASTED}; do [ "$(date +%s)" -lt "$end" ] || ${giveUp}; sleep 2; done`,
+      `until answer=$(${showNeighbor} 2>&1) && echo "$answer" | ${HAS_LASTED}; do [ "$(date +%s)" -lt "$end" ] || ${giveUp}; sleep 2; done`,
     ),
-    define('hand_back', 'node=$1', 'shift', 'replace_speaker', 'for router; do await_session "$router" || exit; done'),
+    shellFunction('hand_back', 'node=$1', 'shift', 'replace_speaker', 'for router; do await_session "$router" || exit; done'),
   ]
 }
 
-/** The way back of a tool that applies a source. `hold` is the setting that gives the speakers the update strategy OnDelete there. */
-export const revertSource = (hold: string): WayBack => ({
+/**
+ * The rollback for a tool such as Flux, where the operator reverts the change. `onDeleteSetting` says how to set OnDelete there.
+ */
+export const revertSource = (onDeleteSetting: string): WayBack => ({
   restore: step('Revert the change of the source, and wait until it is applied.'),
   restoreHeld: step(
-    `Revert the change of the source, and set ${hold} in the same change. Wait until it is applied, but not until it is healthy, and let no tool roll it back.`,
+    `Revert the change of the source, and set ${onDeleteSetting} in the same change. Wait until it is applied, but not until it is healthy, and let no tool roll it back.`,
   ),
   endHold: step('Only when all commands have succeeded, take OnDelete out of the source, and wait until that is applied.'),
 })

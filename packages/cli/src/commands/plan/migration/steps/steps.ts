@@ -1,4 +1,4 @@
-/** The steps of a migration and of the way back. */
+/** Assembles the numbered steps of a migration from MetalLB, and those of the rollback (`stepsBack`). */
 
 import { option } from '../../../../output/shell.ts'
 import type { Step } from '../../report.ts'
@@ -22,9 +22,9 @@ import {
 } from './commands.ts'
 import { keepFrrK8s, leaveFrrK8s, restoreMetalLB, revertSource } from './frr-k8s-steps.ts'
 
-const SNAPSHOT = 'metallb-snapshot.yaml'
+const SNAPSHOT_FILE = 'metallb-snapshot.yaml'
 const NAME_LABEL = 'app.kubernetes.io/name'
-const RENDERED = 'clarion-rendered.yaml'
+const RENDERED_FILE = 'clarion-rendered.yaml'
 
 export function listSteps(change: SourceChange, options: StepOptions): Steps {
   const commands = commandsFor(change, options)
@@ -55,7 +55,9 @@ function listPreparations({ live, release }: SourceChange, { hasBgpPeers }: Step
   ]
 }
 
-/** Most tools that run Helm or kubectl leave no mark of their own. */
+/**
+ * Adds a reminder of tools such as Terraform. They run Helm or kubectl and mostly leave no mark, so the plan cannot detect them.
+ */
 function remindOfInstaller({ owner }: SourceChange): readonly Step[] {
   const text =
     'If Terraform, Ansible, helmfile, a script or your own kustomization installs MetalLB, make the same change there, or its next run puts MetalLB back. Revert it there if you go back.'
@@ -81,8 +83,10 @@ function describeImage(image: string | undefined): string {
 function listKubectlSteps(change: SourceChange, commands: Commands): Steps {
   const { live, added, reused } = change
   const { kubectl, clarion } = commands
-  // If the snapshot does not overwrite Clarion's webhooks, they would refuse every change of a pool under MetalLB.
+  // The rollback deletes webhook configurations that the snapshot does not overwrite, or they would refuse every change of a
+  // pool.
   const addedWebhooks = added.filter(({ kind }) => kind === 'ValidatingWebhookConfiguration')
+  // These objects are not in the snapshot, so the rollback resets or removes the name label that Clarion has set on them.
   const byLabel = Map.groupBy(
     reused.filter(({ kind }) => UNCHANGED_KINDS.includes(kind)),
     ({ metadata: { labels } }) => (NAME_LABEL in labels ? `${NAME_LABEL}=${labels[NAME_LABEL]}` : `${NAME_LABEL}-`),
@@ -92,9 +96,9 @@ function listKubectlSteps(change: SourceChange, commands: Commands): Steps {
   const restore = step(
     'Restore MetalLB.',
     ...addedWebhooks.map((webhook) => kubectl('delete', '--ignore-not-found', nameOf(webhook))),
-    kubectl('apply', '-f', SNAPSHOT),
-    ...Array.from(byLabel, ([label, alike]) =>
-      kubectl('-n', live.namespace, 'label', '--overwrite', ...alike.map(nameOf), label),
+    kubectl('apply', '-f', SNAPSHOT_FILE),
+    ...Array.from(byLabel, ([label, objects]) =>
+      kubectl('-n', live.namespace, 'label', '--overwrite', ...objects.map(nameOf), label),
     ),
   )
   const strategy = JSON.stringify({ spec: { updateStrategy: speaker?.spec.updateStrategy } })
@@ -106,8 +110,8 @@ function listKubectlSteps(change: SourceChange, commands: Commands): Steps {
     steps: [
       step(
         "Save MetalLB's objects for the way back, and let kubectl remove their parts that Clarion does not have. Keep the file out of Git.",
-        save(clarion('plan', '--snapshot'), SNAPSHOT),
-        kubectl('apply', 'set-last-applied', '--create-annotation', '-f', SNAPSHOT),
+        save(clarion('plan', '--snapshot'), SNAPSHOT_FILE),
+        kubectl('apply', 'set-last-applied', '--create-annotation', '-f', SNAPSHOT_FILE),
       ),
       ...commands.clearWay,
       step('Apply the kustomization. Keep it for later upgrades.', kubectl('apply', '-k', '.')),
@@ -118,19 +122,20 @@ function listKubectlSteps(change: SourceChange, commands: Commands): Steps {
         ...(controller ? [kubectl('-n', live.namespace, 'scale', nameOf(controller.object), '--replicas=0')] : []),
         clarion('leave', '--yes'),
       ),
-      // If the speakers must be held, the snapshot holds them.
+      // `restoreHeld` needs no command of its own, because the snapshot already has OnDelete where that is needed.
       ...restoreMetalLB(change, commands, { restore, restoreHeld: restore, endHold }),
     ],
   }
 }
 
+/** Returns the steps for a manifest that a tool such as Flux or K3s applies. */
 function listOwnerSteps(change: SourceChange, commands: Commands): Steps {
   return {
     steps: [
-      step('Render it.', save('kubectl kustomize .', RENDERED)),
+      step('Render it.', save('kubectl kustomize .', RENDERED_FILE)),
       ...commands.clearWay,
       step(
-        `In ${change.owner?.name}, put ${RENDERED} in place of MetalLB's manifest. If that is a file, replace its content and keep its name. If it is a remote base, replace its entry in resources. Remove your patches of it, and keep your own pools, advertisements and Secrets; ${NEVER_UNINSTALL}.${tellObsolete(change)}`,
+        `In ${change.owner?.name}, put ${RENDERED_FILE} in place of MetalLB's manifest. If that is a file, replace its content and keep its name. If it is a remote base, replace its entry in resources. Remove your patches of it, and keep your own pools, advertisements and Secrets; ${NEVER_UNINSTALL}.${tellObsolete(change)}`,
       ),
     ],
     stepsBack: restoreMetalLB(change, commands, revertSource("spec.updateStrategy.type=OnDelete for the speakers' DaemonSet")),
