@@ -1,4 +1,4 @@
-/** scripts/build.ts bundles page/, and puts its text in the place of these names. So the command line stays one file. */
+/** scripts/build.ts replaces these constants with the bundled script and style of page/, so that the CLI stays a single file. */
 declare const PAGE_SCRIPT: string
 declare const PAGE_STYLE: string
 
@@ -18,7 +18,7 @@ const DOCUMENT = `<!doctype html>
 </html>
 `
 
-/** The keys are paths, relative to the address of the page. */
+/** Returns the static files of the UI, by their path relative to the page's URL. */
 export const pageFiles = (): ReadonlyMap<string, PageFile> =>
   new Map([
     ['', { type: 'text/html', text: DOCUMENT }],

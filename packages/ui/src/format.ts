@@ -1,15 +1,16 @@
 /** Names, numbers and times as the page writes them. */
 
-/** Invisible and direction-changing characters are written out, so that one name cannot pose as another. */
+/** Escapes invisible and direction-changing characters as \uXXXX, so that one name cannot pose as another. */
 export const reveal = (text: string): string =>
   text.replace(/[\p{Cc}\p{Cf}]/gu, (char) => `\\u${char.codePointAt(0)?.toString(16).padStart(4, '0')}`)
 
-/** The digits of an IPv6 pool are of no use. */
+/** Adds thousands separators. A huge count, such as the size of an IPv6 pool, is not spelled out. */
 export const formatCount = (count: number): string => (count < 1e12 ? count.toLocaleString('en') : 'over a trillion')
 
-export const countOf = (count: number, singular: string, many = `${singular}s`): string =>
-  `${formatCount(count)} ${count === 1 ? singular : many}`
+export const countOf = (count: number, singular: string, plural = `${singular}s`): string =>
+  `${formatCount(count)} ${count === 1 ? singular : plural}`
 
+/** Uses seconds below a minute, minutes below two hours, hours below two days, and then days. */
 export function formatAge(ms: number): string {
   const seconds = Math.max(1, Math.floor(ms / 1_000))
   if (seconds < 60) return `${seconds} s`
@@ -17,7 +18,7 @@ export function formatAge(ms: number): string {
   return seconds < 172_800 ? `${Math.floor(seconds / 3_600)} h` : `${Math.floor(seconds / 86_400)} days`
 }
 
-/** A time of today has seconds, and an earlier one has its day. */
+/** Formats a local time as `14:05:09` if it is today, and otherwise as `3 Jan 14:05`. */
 export function formatTime(at: string): string {
   const date = new Date(at)
   const time = date.toLocaleTimeString('en-GB')

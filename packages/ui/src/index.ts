@@ -1,6 +1,6 @@
 /**
- * The page of `clarion ui`. The command line decides on sentences, sums and order (view.ts), and the page lays them out (page/).
- * This entry is for the server. The browser begins at page/main.tsx.
+ * The web page of `clarion ui`. The server, in the package `cli`, prepares texts, counts and their order as the types of view.ts,
+ * and page/ lays them out. This file is the server's entry point. The browser's is page/main.tsx.
  */
 export { type PageFile, pageFiles } from './files.ts'
 export { countOf, formatCount } from './format.ts'

@@ -1,35 +1,37 @@
 /** The data that the server sends to the page. Both are in one program, so these types may change freely. Times are in RFC 3339. */
 
-/** The stream `events` has a ping this often. */
+/** The server sends a ping on the event stream this often. */
 export const PING_EVERY_MS = 5_000
 /** A cluster with more nodes is shown as tiles, without addresses. */
 export const MAX_CARDS = 12
 export const PAGE_ROWS = 25
 
-/** The first event `view` has all fields, and each later one has those that changed. */
+/** The data of the main page. The first server-sent event `view` has all fields, and each later one has those that changed. */
 export interface View {
-  /** It changes with every change of the cluster, so that open details are fetched again. */
+  /** This changes whenever the view is rebuilt. The page then fetches the Services, search hits and open details again. */
   readonly revision: number
   readonly cluster: string
+  /** Says whether the cluster is watched, polled or unreachable. */
   readonly pace: 'live' | 'every 10 s' | 'not live'
   readonly verdict: Verdict
   readonly needs: readonly Need[]
   readonly moves: readonly MoveRow[]
-  /** Earlier moves may be missing. It is null if no speaker tells its moves. */
+  /** Moves before this time may be missing from `moves`. It is null if no speaker reports its moves. */
   readonly movesSince: string | null
-  /** Why moves or outages may be missing. */
+  /** Notes that explain why moves or outages may be missing. */
   readonly limits: readonly string[]
   readonly nodes: readonly NodeCard[]
   /** The addresses that only BGP announces. They have no single owner. */
   readonly routed: Table
   readonly pools: readonly ListedPool[]
-  /** The pools cannot be counted now, and these are their last counts. */
+  /** True if the pools cannot be counted now. `pools` then has their last known counts. */
   readonly arePoolsOld: boolean
   readonly reservations: Table
   readonly quotas: Table
   readonly peers: readonly PeerRow[]
 }
 
+/** The page's headline on the health of the cluster. `more` is the line below the title. */
 export interface Verdict {
   readonly level: 'well' | 'bad' | 'unknown'
   readonly title: string
@@ -40,18 +42,18 @@ export interface Verdict {
 
 export const SUBJECT_KINDS = ['service', 'node', 'pool', 'peer', 'move', 'address', 'reservation'] as const
 
-/** The path `details?ROUTE` has the details of a subject. An address may also be a range. */
+/** An object that has a details dialog, served at `details?ROUTE`. The name of an address may also be a range. */
 export interface Subject {
   readonly kind: (typeof SUBJECT_KINDS)[number]
   readonly name: string
 }
 
-/** A cell with a `kind` is a link to the subject of this name. */
+/** A piece of text, usually in a table. With `kind`, it links to the details of the subject that `text` names. */
 export interface Cell {
   readonly text: string
   readonly kind?: Subject['kind']
   readonly look?: 'code' | 'soft' | 'bad'
-  /** A table writes these words behind the text. */
+  /** A remark that a table shows in grey after the text. */
   readonly after?: string
 }
 
@@ -60,12 +62,12 @@ export interface Table {
   readonly rows: readonly (readonly Cell[])[]
   /** The number of rows that were left out. */
   readonly more: number
-  /** The Services with this filter include the rows that were left out. */
+  /** A filter for the table of Services that shows the omitted rows. "and N more" links to it. */
   readonly rest?: Partial<ServiceFilter>
 }
 
 export interface PagedTable extends Pick<Table, 'title' | 'rows'> {
-  /** It is the last page if the route names a later one. */
+  /** The number of this page, counted from 1. If the route asks for a page beyond the end, this is the last one. */
   readonly page: number
   /** The number of rows on all pages. */
   readonly count: number
@@ -74,22 +76,26 @@ export interface PagedTable extends Pick<Table, 'title' | 'rows'> {
 /** An entry of "Needs attention" stands for all things with the same reason and remedy. */
 export interface Need {
   readonly names: readonly Cell[]
+  /** The number of affected objects beyond those in `names`. */
   readonly others: number
   readonly state: string
   /** The page appends the time since then to `state`: "lost for" becomes "lost for 12 s". */
   readonly since: string | null
   readonly why: string
+  /** The text of the fix. */
   readonly helps: string
-  /** The page offers to copy it. */
+  /** A shell command for the fix, which the page offers to copy. */
   readonly command?: string | undefined
 }
 
 export interface MoveRow {
   readonly id: string
   readonly at: string
+  /** The cause, such as "n1 was lost". */
   readonly what: string
+  /** The result, such as "shop/web went to n2". */
   readonly to: string
-  /** It is null if it was not measured. */
+  /** A text such as "0.31 s outage", or null if the outage was not measured. */
   readonly outage: string | null
   readonly isFresh: boolean
 }
@@ -99,12 +105,12 @@ export interface NodeCard {
   readonly zone: string | null
   readonly links: string
   readonly isLost: boolean
-  /** The state that a check gives it, such as "link down". */
+  /** A check's finding about the node, such as "link down". */
   readonly trouble: string | null
   readonly isCordoned: boolean
-  /** It is null for a node without BGP peers. */
+  /** The node's BGP sessions, or null if it has no peers. */
   readonly sessions: SessionCount | null
-  /** The number of its addresses, of which `rows` has the first ones. */
+  /** The number of addresses that the node announces. `rows` has only the first ones. */
   readonly count: number
   readonly rows: readonly AddressRow[]
 }
@@ -116,7 +122,7 @@ export interface AddressRow {
   readonly from: string | null
 }
 
-/** The states of the address plan, in the page's words. */
+/** The label that the page shows for each state of an address. */
 export const STATE_WORDS = {
   used: 'used',
   reserved: 'reserved',
@@ -132,19 +138,19 @@ export type AddressState = keyof typeof STATE_WORDS
 export interface PoolRow {
   readonly name: string
   readonly family: string | null
-  /** Its ranges, and whom it is for. */
+  /** A line with the pool's ranges, and the namespaces or Services that may use it. */
   readonly about: string
   readonly counts: Readonly<Record<AddressState, number>>
-  /** A small pool has a cell for each address. */
+  /** The map of a small pool, which is drawn with a cell for each address. It is empty for a large pool. */
   readonly grid: readonly MapStretch[]
-  /** A large pool has its first stretches. */
+  /** For a large pool, a table of its first runs of consecutive addresses in the same state. */
   readonly stretches: Table
 }
 
 export interface ListedPool extends PoolRow {
-  /** Why it stands near the top, if its counts do not say so. */
+  /** Says why the pool needs attention, such as "nearly full". It is empty if it needs none, or if the counts show why. */
   readonly warning: string
-  /** A folded pool has its map only in its details. */
+  /** A folded pool is listed in a collapsed section, and its map appears only in its details. */
   readonly isFolded: boolean
 }
 
@@ -160,7 +166,7 @@ export type ServiceColumn = (typeof SERVICE_COLUMNS)[number]
 export const SERVICE_STATES = ['pending', 'not announced', 'no ready pod', 'announced by a node', 'announced by BGP'] as const
 export type ServiceState = (typeof SERVICE_STATES)[number]
 
-/** The path `services?ROUTE` has one page of the Services. The other fields do not depend on the filters. */
+/** One page of the filtered Services, served at `services?ROUTE`. The total `all` and the filters' choices cover all Services. */
 export interface ServiceTable extends PagedTable {
   readonly all: number
   readonly namespaces: readonly Choice[]
@@ -176,7 +182,7 @@ export interface Choice {
 
 export interface PeerRow extends SessionCount {
   readonly name: string
-  /** Its address and AS, if the user may read them. */
+  /** The router's address and AS number. It is empty if the user may not read BGPPeers. */
   readonly router: string
 }
 
@@ -196,13 +202,13 @@ export interface Details {
   readonly command: string | null
 }
 
-/** A Service must pass all filters. An empty text passes every Service. */
+/** A Service must match all fields. An empty field matches every Service. */
 export interface ServiceFilter {
   /** A part of the name or of an external IP. */
   readonly text: string
   readonly namespace: string
   readonly inPool: string
   readonly state: ServiceState | ''
-  /** `443`, or `53/UDP`. */
+  /** A port of the Service, such as `443` or `53/UDP`. */
   readonly port: string
 }

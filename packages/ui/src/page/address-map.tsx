@@ -5,8 +5,8 @@ import { type AddressState, type ListedPool, type MapStretch, type PoolRow, STAT
 import { linkTo } from './navigation.ts'
 import { Folded, Rows, Text } from './parts.tsx'
 
-/** The bar of a larger pool would always look empty. */
-const LARGEST_BAR = 2 ** 20
+/** A pool with more addresses gets no usage bar, because it would always look empty. */
+const MAX_BAR_ADDRESSES = 2 ** 20
 const STATES = Object.keys(STATE_WORDS) as readonly AddressState[]
 
 export function Pools({ pools, arePoolsOld }: View): VNode {
@@ -27,8 +27,8 @@ export function Pools({ pools, arePoolsOld }: View): VNode {
 }
 
 export function Pool({ name, family, about, counts, grid, stretches, warning = '' }: PoolRow & Partial<ListedPool>): VNode {
-  const present = STATES.filter((state) => counts[state] > 0)
-  const size = present.reduce((sum, state) => sum + counts[state], 0)
+  const presentStates = STATES.filter((state) => counts[state] > 0)
+  const size = presentStates.reduce((sum, state) => sum + counts[state], 0)
   return (
     <li class="pool">
       <div>
@@ -39,7 +39,7 @@ export function Pool({ name, family, about, counts, grid, stretches, warning = '
           <Text look="soft" text={family === null ? about : `${family} · ${about}`} />
         </span>
         <p class="soft">
-          {present.map((state) => (
+          {presentStates.map((state) => (
             <span key={state}>
               <i class={`key ${state}`} />
               {formatCount(counts[state])} {STATE_WORDS[state]}
@@ -50,9 +50,9 @@ export function Pool({ name, family, about, counts, grid, stretches, warning = '
         </p>
       </div>
       {grid.length > 0 && <Grid grid={grid} />}
-      {grid.length === 0 && size <= LARGEST_BAR && (
+      {grid.length === 0 && size <= MAX_BAR_ADDRESSES && (
         <div class="bar" aria-hidden="true">
-          {present.map((state) => (
+          {presentStates.map((state) => (
             <i key={state} class={state} style={{ width: `${(100 * counts[state]) / size}%` }} />
           ))}
         </div>
@@ -62,7 +62,10 @@ export function Pool({ name, family, about, counts, grid, stretches, warning = '
   )
 }
 
-/** Keyboards and screen readers get the same as a table, in the details of the pool. */
+/**
+ * Draws a cell for each address, labelled with its last octet or group. Keyboards and screen readers skip the grid, because the
+ * pool's details have the same data as a table.
+ */
 const Grid = ({ grid }: { grid: readonly MapStretch[] }): VNode => (
   <div class="map" aria-hidden="true">
     {grid.flatMap(({ state, addresses, note }) =>

@@ -10,15 +10,16 @@ import { changeRoute, presentRoute } from './navigation.ts'
 import { Pager } from './pager.tsx'
 import { Command, Needs, Rows, ShareButton } from './parts.tsx'
 
+/** A modal dialog that is open while the URL names a subject, such as a Service or a node. */
 export function DetailsOfLocation({ revision }: { revision: number }): VNode {
   const route = presentRoute()
   const subject = route.subject && `${route.subject.kind} ${route.subject.name}`
   const dialog = useRef<HTMLDialogElement>(null)
   useLayoutEffect(() => (subject === undefined ? dialog.current?.close() : dialog.current?.showModal()), [subject])
-  // The event `close` comes late, when other details may be open already.
-  const forget = () => dialog.current?.open || changeRoute({ subject: undefined }, 'replaceState')
+  // The `close` event is asynchronous. If the dialog has reopened for another subject by then, the URL must stay.
+  const clearSubject = () => dialog.current?.open || changeRoute({ subject: undefined }, 'replaceState')
   return (
-    <dialog ref={dialog} aria-label="Details" closedby="any" onClose={forget}>
+    <dialog ref={dialog} aria-label="Details" closedby="any" onClose={clearSubject}>
       <button type="button" onClick={() => dialog.current?.close()}>
         Close
       </button>
@@ -30,8 +31,8 @@ export function DetailsOfLocation({ revision }: { revision: number }): VNode {
 
 function Contents({ route, revision }: { route: Route; revision: number }): VNode {
   const details = useFetched<Details>(`details?${writeRoute(route)}`, revision)
-  const asking = `Asking about ${route.subject?.kind} ${reveal(route.subject?.name ?? '')} …`
-  if (typeof details !== 'object') return <p class="soft">{details === 'failed' ? 'clarion ui does not answer.' : asking}</p>
+  const loadingText = `Asking about ${route.subject?.kind} ${reveal(route.subject?.name ?? '')} …`
+  if (typeof details !== 'object') return <p class="soft">{details === 'failed' ? 'clarion ui does not answer.' : loadingText}</p>
   const { title, notes, needs, pools, tables, command } = details
   return (
     <>

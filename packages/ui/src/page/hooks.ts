@@ -27,23 +27,26 @@ export async function fetchJson<T>(path: string): Promise<T | 'failed'> {
   }
 }
 
-/** Fetches the path again when the cluster has changed. One request runs at a time, and the last answer stays meanwhile. */
+/**
+ * Fetches JSON, and again when `path` or the view's `revision` changes. One request runs at a time, and the last result is
+ * returned meanwhile. Before the first one arrives, the result is undefined.
+ */
 export function useFetched<T>(path: string, revision: number): T | 'failed' | undefined {
-  const wanted = `${useThrottled(revision, REFETCH_EVERY_MS)} ${path}`
+  const requestKey = `${useThrottled(revision, REFETCH_EVERY_MS)} ${path}`
   const [fetched, setFetched] = useState<{ readonly wanted: string; readonly answer: T | 'failed' }>()
   const isFetching = useRef(false)
   useEffect(() => {
-    if (isFetching.current || fetched?.wanted === wanted) return
+    if (isFetching.current || fetched?.wanted === requestKey) return
     isFetching.current = true
     void fetchJson<T>(path).then((answer) => {
       isFetching.current = false
-      setFetched({ wanted, answer })
+      setFetched({ wanted: requestKey, answer })
     })
-  }, [path, wanted, fetched])
+  }, [path, requestKey, fetched])
   return fetched?.answer
 }
 
-/** The milliseconds since that time. They change every 10 s in the first minute, and then once a minute. */
+/** Returns the age of a timestamp, and re-renders the component every 10 s in the first minute, and then once a minute. */
 export function useAgeMs(since: string): number {
   const [, setTicks] = useState(0)
   const ageMs = Date.now() - Date.parse(since)

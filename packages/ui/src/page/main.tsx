@@ -3,27 +3,30 @@ import type { View } from '../view.ts'
 import { followView } from './follow-view.ts'
 import { Page } from './page.tsx'
 
-const MAX_FLYING = 50
+/** Addresses that move between nodes are animated, unless more than this many move at once. */
+const MAX_ANIMATED_MOVES = 50
 
-let newest: View | undefined
+let latestView: View | undefined
 
 followView((view) => {
-  const moved = newest === undefined ? 0 : countMoved(newest, view)
-  newest = view
+  const movedCount = latestView === undefined ? 0 : countMoved(latestView, view)
+  latestView = view
   const mayAnimate = 'startViewTransition' in document && !matchMedia('(prefers-reduced-motion: reduce)').matches
-  // Flying addresses would be drawn above an open dialog.
-  if (!mayAnimate || moved === 0 || moved > MAX_FLYING || document.querySelector('dialog[open]') !== null) return draw()
+  // There is no animation while a dialog is open, because the moving addresses would be drawn above it.
+  if (!mayAnimate || movedCount === 0 || movedCount > MAX_ANIMATED_MOVES || document.querySelector('dialog[open]') !== null)
+    return draw()
   document.startViewTransition(draw).ready.catch(() => {}) // A transition that the browser skips still draws.
 })
 
 addEventListener('hashchange', draw)
 
 function draw(): void {
-  if (newest !== undefined) render(<Page view={newest} />, document.body)
+  if (latestView !== undefined) render(<Page view={latestView} />, document.body)
 }
 
-function countMoved(before: View, now: View): number {
-  const places = ({ nodes }: View) => nodes.flatMap(({ name, rows }) => rows.map(({ address }) => [address, name] as const))
-  const former = new Map(places(before))
-  return [...new Map(places(now))].filter(([address, node]) => (former.get(address) ?? node) !== node).length
+function countMoved(before: View, after: View): number {
+  const addressNodePairs = ({ nodes }: View) =>
+    nodes.flatMap(({ name, rows }) => rows.map(({ address }) => [address, name] as const))
+  const formerNodes = new Map(addressNodePairs(before))
+  return [...new Map(addressNodePairs(after))].filter(([address, node]) => (formerNodes.get(address) ?? node) !== node).length
 }

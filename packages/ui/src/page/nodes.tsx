@@ -1,4 +1,4 @@
-/** Who announces what: a card for each node, or a tile if there are many. */
+/** Shows which node announces which addresses: a card for each node, or a small tile if there are many nodes. */
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
 import { countOf, formatCount, reveal } from '../format.ts'
@@ -7,8 +7,9 @@ import { linkTo } from './navigation.ts'
 import { More, Names, Sessions, Text } from './parts.tsx'
 
 const TILES_IN_ROW = 10
+/** The shade of the tile with the most addresses. */
 const DARKEST_PERCENT = 38
-const STEPS: Readonly<Record<string, number>> = { ArrowLeft: -1, ArrowUp: -1, ArrowRight: 1, ArrowDown: 1 }
+const ARROW_STEPS: Readonly<Record<string, number>> = { ArrowLeft: -1, ArrowUp: -1, ArrowRight: 1, ArrowDown: 1 }
 
 export function Nodes({ nodes }: { nodes: readonly NodeCard[] }): VNode {
   if (nodes.length === 0) return <p class="soft">No node with a speaker is known.</p>
@@ -36,11 +37,11 @@ function Card({ name, links, isLost, trouble, isCordoned, sessions, count, rows 
       {sessions === null && count === 0 && <p class="soft">answers for no address</p>}
       {Array.from(
         Map.groupBy(rows, ({ from }) => from),
-        ([from, some]) => (
+        ([from, group]) => (
           <div key={from ?? ''} class={from === null ? undefined : 'came'}>
             {from !== null && <p>Came from {reveal(from)}</p>}
             <ul>
-              {some.map((row) => (
+              {group.map((row) => (
                 <Address key={row.address} {...row} />
               ))}
             </ul>
@@ -61,11 +62,11 @@ const Address = ({ address, services }: AddressRow): VNode => (
   </li>
 )
 
-/** All tiles together are one stop of the Tab key. */
+/** Draws a tile for each node. The tiles form a single tab stop, and the arrow keys move between them. */
 function Tiles({ nodes }: { nodes: readonly NodeCard[] }): VNode {
   const [focused, setFocused] = useState('')
-  const stop = nodes.find(({ name }) => name === focused) ?? nodes[0]
-  const max = Math.max(1, ...nodes.map(({ count }) => count))
+  const tabStop = nodes.find(({ name }) => name === focused) ?? nodes[0]
+  const maxCount = Math.max(1, ...nodes.map(({ count }) => count))
   const tile = ({ name, isLost, trouble, isCordoned, count }: NodeCard) => {
     const states = [...(isLost ? ['lost'] : [countOf(count, 'address', 'addresses'), trouble]), isCordoned && 'cordoned']
     const label = reveal(`${name}: ${states.filter(Boolean).join(', ')}`)
@@ -74,10 +75,10 @@ function Tiles({ nodes }: { nodes: readonly NodeCard[] }): VNode {
         key={name}
         href={linkTo('node', name)}
         class={isLost || trouble ? 'lost' : isCordoned ? 'cordoned' : undefined}
-        style={{ '--shade': `${Math.round(DARKEST_PERCENT * (count / max) ** 3)}%` }}
+        style={{ '--shade': `${Math.round(DARKEST_PERCENT * (count / maxCount) ** 3)}%` }}
         title={label}
         aria-label={label}
-        tabIndex={name === stop?.name ? 0 : -1}
+        tabIndex={name === tabStop?.name ? 0 : -1}
         onFocus={() => setFocused(name)}
       >
         {isLost ? '✕' : trouble ? '!' : count}
@@ -104,14 +105,16 @@ const splitIntoRows = (nodes: readonly NodeCard[]): readonly (readonly NodeCard[
     ...Map.groupBy(ofZone, (_, i) => Math.floor(i / TILES_IN_ROW)).values(),
   ])
 
-/** Up and down follow the screen, however many rows stand side by side. */
+/**
+ * Handles the arrow keys, Home and End. Up and down go by screen position, because several rows of tiles may stand side by side.
+ */
 function moveFocus(event: KeyboardEvent, tiles: HTMLElement): void {
   const all = [...tiles.querySelectorAll('a')]
-  const here = all.find((tile) => tile === event.target)
-  if (here === undefined || event.altKey || event.metaKey) return
-  const line = /Up|Down/.test(event.key) ? all.filter(({ offsetLeft }) => offsetLeft === here.offsetLeft) : all
-  const step = STEPS[event.key]
-  const next = step === undefined ? { Home: all[0], End: all.at(-1) }[event.key] : line[line.indexOf(here) + step]
+  const current = all.find((tile) => tile === event.target)
+  if (current === undefined || event.altKey || event.metaKey) return
+  const line = /Up|Down/.test(event.key) ? all.filter(({ offsetLeft }) => offsetLeft === current.offsetLeft) : all
+  const step = ARROW_STEPS[event.key]
+  const next = step === undefined ? { Home: all[0], End: all.at(-1) }[event.key] : line[line.indexOf(current) + step]
   if (next === undefined) return
   event.preventDefault()
   next.focus()

@@ -13,8 +13,9 @@ import { Peers } from './peers.tsx'
 import { Search } from './search.tsx'
 import { Services } from './services.tsx'
 
+/** Screen readers are told of a changed headline at most this often. */
 const SPEAK_EVERY_MS = 5_000
-const TAB_SIGNS = { well: '', bad: '▲ ', unknown: '? ' }
+const TITLE_PREFIXES = { well: '', bad: '▲ ', unknown: '? ' }
 const ICONS = {
   well: 'M12 2a10 10 0 1 0 0 20 10 10 0 0 0 0-20zm-1.6 14.4-4.2-4.2 1.5-1.5 2.7 2.7 5.9-5.9 1.5 1.5z',
   bad: 'M12 2 1 21h22zM11 9h2v6h-2zm0 7.5h2v2h-2z',
@@ -24,52 +25,52 @@ const ICONS = {
 
 export function Page({ view }: { view: View }): VNode {
   const { revision, cluster, pace, verdict, needs, nodes, routed, reservations, quotas, peers } = view
-  const isOld = pace === 'not live'
+  const isStale = pace === 'not live'
   return (
     <>
       <header>
         <b>Clarion</b>
         <span class="soft">{reveal(cluster)}</span>
         <Search revision={revision} />
-        <span class={isOld ? 'pace bad' : 'pace soft'}>{pace}</span>
+        <span class={isStale ? 'pace bad' : 'pace soft'}>{pace}</span>
         <ManualLink text="Manual" />
       </header>
       <main>
         <Headline {...verdict} />
-        <div class={isOld ? 'columns old' : 'columns'}>
+        <div class={isStale ? 'columns old' : 'columns'}>
           <div>
             {needs.length > 0 && (
-              <Part title="Needs attention">
+              <Section title="Needs attention">
                 <Needs needs={needs} />
-              </Part>
+              </Section>
             )}
-            <Part title="Moves">
+            <Section title="Moves">
               <Moves {...view} />
               {view.limits.map((limit) => (
                 <p key={limit} class="soft">
                   Note: {reveal(limit)}.
                 </p>
               ))}
-            </Part>
+            </Section>
           </div>
           <div>
-            <Part title="Who announces what">
+            <Section title="Who announces what">
               <Nodes nodes={nodes} />
-            </Part>
-            <Part title="Address pools">
+            </Section>
+            <Section title="Address pools">
               <Pools {...view} />
-            </Part>
-            <Part title="Services">
+            </Section>
+            <Section title="Services">
               <Services revision={revision} />
-            </Part>
-            <TablePart {...routed} />
+            </Section>
+            <TableSection {...routed} />
             {peers.length > 0 && (
-              <Part title="BGP peers">
+              <Section title="BGP peers">
                 <Peers peers={peers} />
-              </Part>
+              </Section>
             )}
-            <TablePart {...reservations} />
-            <TablePart {...quotas} />
+            <TableSection {...reservations} />
+            <TableSection {...quotas} />
           </div>
         </div>
       </main>
@@ -78,24 +79,24 @@ export function Page({ view }: { view: View }): VNode {
   )
 }
 
-const Part = ({ title, children }: { title: string; children: ComponentChildren }): VNode => (
+const Section = ({ title, children }: { title: string; children: ComponentChildren }): VNode => (
   <section aria-label={title}>
     <h2>{title}</h2>
     {children}
   </section>
 )
 
-const TablePart = (table: Table): VNode | null =>
+const TableSection = (table: Table): VNode | null =>
   table.rows.length === 0 ? null : (
-    <Part title={table.title}>
+    <Section title={table.title}>
       <Rows {...table} />
-    </Part>
+    </Section>
   )
 
 function Headline({ level, title, since, more }: Verdict): VNode {
   const text = reveal(since === undefined ? title : `${title} ${formatTime(since)}`)
   useLayoutEffect(() => {
-    document.title = `${TAB_SIGNS[level]}${text} · Clarion`
+    document.title = `${TITLE_PREFIXES[level]}${text} · Clarion`
   }, [level, text])
   return (
     <div class="verdict" data-level={level}>

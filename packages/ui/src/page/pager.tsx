@@ -2,16 +2,19 @@ import type { VNode } from 'preact'
 import { formatCount } from '../format.ts'
 import { PAGE_ROWS, type PagedTable } from '../view.ts'
 
-/** The buttons stay where they are, and keep the focus at the last page. */
+/**
+ * Shows the paging buttons of a table. They use aria-disabled, because a hidden or disabled button would lose the keyboard's
+ * focus.
+ */
 export function Pager({ table, turnTo }: { table: PagedTable; turnTo: (page: number) => void }): VNode | null {
   const { title, page, count, rows } = table
-  const last = Math.ceil(count / PAGE_ROWS)
-  if (last <= 1) return null
-  const skipped = (page - 1) * PAGE_ROWS
-  const button = (label: string, sign: string, to: number) => {
-    const leadsAway = to !== page && to >= 1 && to <= last
+  const lastPage = Math.ceil(count / PAGE_ROWS)
+  if (lastPage <= 1) return null
+  const rowsBefore = (page - 1) * PAGE_ROWS
+  const button = (label: string, sign: string, targetPage: number) => {
+    const isEnabled = targetPage !== page && targetPage >= 1 && targetPage <= lastPage
     return (
-      <button type="button" aria-label={label} aria-disabled={!leadsAway} onClick={() => leadsAway && turnTo(to)}>
+      <button type="button" aria-label={label} aria-disabled={!isEnabled} onClick={() => isEnabled && turnTo(targetPage)}>
         {sign}
       </button>
     )
@@ -19,12 +22,12 @@ export function Pager({ table, turnTo }: { table: PagedTable; turnTo: (page: num
   return (
     <nav class="pager" aria-label={`Pages of ${title}`}>
       <span class="soft" role="status">
-        {formatCount(skipped + 1)}–{formatCount(skipped + rows.length)} of {formatCount(count)}
+        {formatCount(rowsBefore + 1)}–{formatCount(rowsBefore + rows.length)} of {formatCount(count)}
       </span>
       {button('First page', '«', 1)}
       {button('Previous page', '‹', page - 1)}
       {button('Next page', '›', page + 1)}
-      {button('Last page', '»', last)}
+      {button('Last page', '»', lastPage)}
     </nav>
   )
 }

@@ -1,4 +1,4 @@
-/** The pieces that the page, the search and the details share. */
+/** The components that the main page, the search and the details dialog share. */
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
 import { countOf, formatAge, formatCount, reveal } from '../format.ts'
@@ -31,7 +31,7 @@ export const Names = ({ names }: { names: readonly Cell[] }): VNode => (
 interface RowsProps extends Omit<Table, 'more'> {
   readonly more?: number
   readonly head?: readonly VNode[]
-  /** A phone has no room for columns, so each cell shows its label. */
+  /** The names of the columns. A phone has no room for columns, and shows the name in each cell instead. */
   readonly labels?: readonly string[]
   /** The link to the rows that were left out. */
   readonly moreAt?: string
@@ -77,6 +77,7 @@ export const Sessions = ({ up, all, isBad }: SessionCount): VNode => (
 
 const Age = ({ since }: { since: string }): VNode => <> {formatAge(useAgeMs(since))}</>
 
+/** Lists the entries of "Needs attention", each with its reason and its fix. */
 export function Needs({ needs }: { needs: readonly Need[] }): VNode {
   return (
     <ul class="needs">
@@ -107,7 +108,9 @@ export function Needs({ needs }: { needs: readonly Need[] }): VNode {
   )
 }
 
-/** A line breaks between its words, and inside of one only if it is longer than the line. */
+/**
+ * Shows a shell command with a copy button. Each word has its own span, so that it is broken only if it is longer than a line.
+ */
 export function Command({ command }: { command: string }): VNode {
   return (
     <div class="command">
@@ -130,11 +133,12 @@ function CopyButton({ text, label, done }: { text: string; label: string; done: 
   )
 }
 
-/** The address of the page has a secret and leads to this machine, so a colleague gets a command. */
+/** Copies a command that opens the same view. The URL cannot be shared, because it contains a secret and points to localhost. */
 export const ShareButton = (): VNode => (
   <CopyButton text={`clarion ui --view '${writeRoute(presentRoute())}'`} label="Share" done="Command copied" />
 )
 
+/** Shows the first `shown` rows, and collapses the others under a summary that ends with `ofRest`. */
 export const Folded = ({ rows, shown, ofRest }: { rows: readonly VNode[]; shown: number; ofRest: string }): VNode => (
   <>
     <ul class="rows">{rows.slice(0, shown)}</ul>

@@ -14,6 +14,7 @@ export function Peers({ peers }: { peers: readonly PeerRow[] }): VNode {
       <Sessions {...sessions} />
     </li>
   ))
+  // A peer with a session that is down is never collapsed.
   const shown = Math.max(UNFOLDED_ROWS, peers.findLastIndex(({ up, all }) => up < all) + 1)
   return <Folded rows={rows} shown={shown} ofRest="with all sessions up" />
 }

@@ -5,7 +5,7 @@ import { fetchJson, useFetched } from './hooks.ts'
 import { linkTo, linkToServices } from './navigation.ts'
 import { Rows } from './parts.tsx'
 
-const pathOf = (text: string): string => `find?q=${encodeURIComponent(text)}`
+const searchPath = (text: string): string => `find?q=${encodeURIComponent(text)}`
 
 export function Search({ revision }: { revision: number }): VNode {
   const [text, setText] = useState('')
@@ -27,15 +27,15 @@ export function Search({ revision }: { revision: number }): VNode {
   )
 }
 
-/** The hits on the screen may still be those of a shorter text, so the server is asked again. */
+/** Searches again and opens the first hit, because the hits on the screen may still be those of an earlier keystroke. */
 async function openFirstHit(text: string): Promise<void> {
-  const hits = await fetchJson<Table>(pathOf(text))
+  const hits = await fetchJson<Table>(searchPath(text))
   const first = hits === 'failed' ? undefined : hits.rows[0]?.[0]
   if (first?.kind !== undefined) location.hash = linkTo(first.kind, first.text)
 }
 
 function Hits({ text, revision }: { text: string; revision: number }): VNode {
-  const hits = useFetched<Table>(pathOf(text), revision)
+  const hits = useFetched<Table>(searchPath(text), revision)
   return (
     <div class="hits">
       <div>

@@ -13,20 +13,20 @@ export function Services({ revision }: { revision: number }): VNode {
   const route = presentRoute()
   const query = writeRoute({ ...route, subject: undefined })
   const table = useFetched<ServiceTable>(`services?${query}`, revision)
-  const place = useRef<HTMLDivElement>(null)
+  const container = useRef<HTMLDivElement>(null)
   const isLoaded = table !== undefined
-  // A link to filtered Services brings them into sight.
+  // Scroll to the table when a link from elsewhere changes its filters, but not while the focus is inside it.
   useEffect(() => {
-    const section = place.current?.parentElement
+    const section = container.current?.parentElement
     if (query !== '' && isLoaded && !section?.contains(document.activeElement)) section?.scrollIntoView()
   }, [query, isLoaded])
   if (typeof table !== 'object') return <p class="soft">{table === 'failed' ? 'clarion ui does not answer.' : 'Asking …'}</p>
   return (
-    <div ref={place} class={table.all > PAGE_ROWS ? 'services paged' : 'services'}>
+    <div ref={container} class={table.all > PAGE_ROWS ? 'services paged' : 'services'}>
       <div class="filters">
-        <Menu name="namespace" label="Namespace" route={route} choices={table.namespaces} />
-        <Menu name="inPool" label="Pool" route={route} choices={table.pools} />
-        <Menu name="state" label="State" route={route} choices={table.states} />
+        <FilterMenu name="namespace" label="Namespace" route={route} choices={table.namespaces} />
+        <FilterMenu name="inPool" label="Pool" route={route} choices={table.pools} />
+        <FilterMenu name="state" label="State" route={route} choices={table.states} />
         <ShareButton />
         <Pager table={table} turnTo={(page) => changeRoute({ page })} />
       </div>
@@ -49,25 +49,25 @@ export function Services({ revision }: { revision: number }): VNode {
   )
 }
 
-interface MenuProps {
+interface FilterMenuProps {
   readonly name: 'namespace' | 'inPool' | 'state'
   readonly label: string
   readonly route: Route
   readonly choices: readonly Choice[]
 }
 
-/** The chosen value stays in the menu when its last Service is gone. */
-function Menu({ name, label, route, choices }: MenuProps): VNode {
-  const chosen = route[name]
-  const isListed = chosen === '' || choices.some(({ value }) => value === chosen)
+/** A drop-down for one filter. The selected value stays in it even when no Service has that value any more. */
+function FilterMenu({ name, label, route, choices }: FilterMenuProps): VNode {
+  const selected = route[name]
+  const isListed = selected === '' || choices.some(({ value }) => value === selected)
   return (
     <select
       aria-label={label}
-      value={chosen}
+      value={selected}
       onChange={({ currentTarget }) => changeRoute({ [name]: currentTarget.value, page: 1 })}
     >
       <option value="">All {label.toLowerCase()}s</option>
-      {(isListed ? choices : [{ value: chosen, count: 0 }, ...choices]).map(({ value, count }) => (
+      {(isListed ? choices : [{ value: selected, count: 0 }, ...choices]).map(({ value, count }) => (
         <option key={value} value={value}>
           {reveal(value)} ({formatCount(count)})
         </option>
