@@ -1,4 +1,4 @@
 export type Family = 'ipv4' | 'ipv6'
 
-/** An address as its canonical string: `===` compares. */
+/** An IP address in its canonical text form, so that `===` compares addresses. `parseIp` makes one from other text. */
 export type Ip = string & { readonly __ip: never }

@@ -1,7 +1,8 @@
 /**
- * Reading and writing bytes in network order. A codec checks lengths before it reads. A read past the end gives zero all the same:
- * should a check be forgotten, a stranger's packet must not end the program (the codec suite's shorter prefixes find the bug).
+ * Reads and writes bytes in network order. Decoders must check lengths first. A read past the end still gives zero instead of
+ * throwing, so that a forgotten check cannot let a packet crash the program. The codecs' tests find such bugs with cut packets.
  */
+
 export function u8(b: Uint8Array, offset: number): number {
   return b[offset] ?? 0
 }
@@ -10,7 +11,7 @@ export function u16(b: Uint8Array, offset: number): number {
   return (u8(b, offset) << 8) | u8(b, offset + 1)
 }
 
-/** Never negative: 0 to 2^32 - 1. */
+/** Reads an unsigned value. It multiplies, because a shift would make values from 2^31 on negative. */
 export function u32(b: Uint8Array, offset: number): number {
   return u16(b, offset) * 0x1_0000 + u16(b, offset + 2)
 }
@@ -32,32 +33,32 @@ export function startsWith(b: Uint8Array, prefix: ArrayLike<number>): boolean {
   return true
 }
 
-/** Not for secrets: it stops at the first difference. */
+/** Do not compare secrets with this: it stops at the first difference, which leaks timing. */
 export function equalBytes(a: Uint8Array, b: Uint8Array): boolean {
   return a.length === b.length && startsWith(a, b)
 }
 
 export function concatBytes(...parts: readonly Uint8Array[]): Uint8Array {
-  const whole = new Uint8Array(parts.reduce((length, part) => length + part.length, 0))
+  const result = new Uint8Array(parts.reduce((length, part) => length + part.length, 0))
   let offset = 0
   for (const part of parts) {
-    whole.set(part, offset)
+    result.set(part, offset)
     offset += part.length
   }
-  return whole
+  return result
 }
 
-/** `00`, `01` … `ff`. */
+/** The two hex digits of each byte value, `00` to `ff`. */
 export const HEX: readonly string[] = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, '0'))
 
-/** Lower-case, two digits a byte, nothing between. */
+/** Formats bytes as lower-case hex without separators. */
 export function toHex(b: Uint8Array): string {
   let text = ''
   for (const byte of b) text += HEX[byte]
   return text
 }
 
-/** Two digits a byte; white space anywhere between digits. Throws on anything else: hex is written by programmers, not by strangers. */
+/** Parses hex digits, ignoring white space. It throws on anything else, so it is not meant for untrusted input. */
 export function fromHex(text: string): Uint8Array {
   const digits = text.replace(/\s+/g, '')
   if (digits.length % 2 !== 0 || /[^0-9a-f]/i.test(digits)) throw new RangeError(`not hex: ${text}`)

@@ -1,9 +1,9 @@
 /**
- * Addresses as values: IPv4 and IPv6, CIDRs, ranges, MACs, and the byte reading every codec is made of. Outside an address is its
- * canonical string, so that `===` compares; arithmetic is done on integers. ipaddr.js parses text, behind a check that accepts
- * exactly what Go's net package accepts, for that is what MetalLB's users have written down.
+ * IPv4 and IPv6 addresses, CIDRs, ranges, MAC addresses, and byte helpers for the codecs. An address is passed around as its
+ * canonical string, so that `===` compares it, and arithmetic is done on integers. ipaddr.js parses text, behind a check that
+ * accepts exactly what Go's net package accepts, because existing MetalLB configurations rely on that.
  *
- * It knows no sockets, no interfaces and no Kubernetes, and does not need Node.
+ * The package does not depend on sockets, Kubernetes or Node.js.
  */
 export type * from './address.ts'
 export * from './bytes.ts'

@@ -4,21 +4,22 @@ import { putU32, u16, u32 } from './bytes.ts'
 import { ipv4At, ipv4Int, ipv4Text } from './ipv4.ts'
 import { ipv6Text, putIpv6 } from './ipv6.ts'
 
-/** Bits of an address. */
+/** The length of an address in bits. */
 export const BITS: Readonly<Record<Family, number>> = { ipv4: 32, ipv6: 128 }
 
-/** The longest text has six groups and a dotted tail. */
+/** The longest address has 45 characters: six groups, followed by a dotted IPv4 address. */
 const ADDRESS_CHARACTERS = /^[0-9a-f:.]{2,45}$/i
-/** ipaddr.js also accepts a colon that has no group behind it. */
+/** Matches `:::` or a single trailing colon, which ipaddr.js would accept. */
 const STRAY_COLON = /:::|[^:]:$/
 
 /**
- * The canonical form of what was written, or undefined. Takes exactly what Go's net.ParseIP takes: no leading zeros, no spaces, no
- * zones. ipaddr.js alone would read 010.0.0.1 as 8.0.0.1. An IPv4-mapped IPv6 address is the IPv4 address.
+ * Returns the canonical form of an address, or undefined. It accepts exactly what Go's net.ParseIP does: no leading zeros in
+ * IPv4, no spaces, no zones. ipaddr.js alone would read 010.0.0.1 as 8.0.0.1. An IPv4-mapped IPv6 address becomes the IPv4
+ * address.
  */
 export function parseIp(text: string): Ip | undefined {
   if (!ADDRESS_CHARACTERS.test(text)) return undefined
-  // IPv4 text without leading zeros has one form only.
+  // Valid IPv4 text is canonical already.
   if (!text.includes(':')) return ipaddr.IPv4.isValidFourPartDecimal(text) ? (text as Ip) : undefined
   const groups = replaceDottedTail(text)
   if (groups === undefined || STRAY_COLON.test(groups) || !ipaddr.IPv6.isValid(groups)) return undefined
@@ -52,14 +53,14 @@ export function ipToInt(ip: Ip): bigint {
   return [0, 4, 8, 12].reduce((value, offset) => (value << 32n) | BigInt(u32(b, offset)), 0n)
 }
 
-/** Throws RangeError for what has no address. An IPv6 value inside ::ffff:0:0/96 is the IPv4 address: there is no other text for it. */
+/** Throws a RangeError if the value does not fit the family. An IPv6 value inside ::ffff:0:0/96 becomes the IPv4 address. */
 export function ipFromInt(value: bigint, family: Family): Ip {
   if (value < 0n || value >> BigInt(BITS[family]) !== 0n) throw new RangeError(`no ${family} address: ${value}`)
   if (family === 'ipv4') return ipv4Text(Number(value))
   return ipv6Text(Array.from({ length: 8 }, (_, i) => Number((value >> BigInt(112 - 16 * i)) & 0xffffn)))
 }
 
-/** Four bytes or sixteen, in network order. */
+/** Returns the 4 or 16 bytes of the address, in network order. */
 export function ipBytes(ip: Ip): Uint8Array {
   const isIpv4 = familyOf(ip) === 'ipv4'
   const b = new Uint8Array(isIpv4 ? 4 : 16)
@@ -68,7 +69,7 @@ export function ipBytes(ip: Ip): Uint8Array {
   return b
 }
 
-/** The address of four or sixteen bytes; undefined for any other number of bytes. Sixteen bytes of a mapped address are IPv4. */
+/** Reads an address from 4 or 16 bytes, and returns undefined for other lengths. An IPv4-mapped address becomes IPv4. */
 export function ipFromBytes(b: Uint8Array): Ip | undefined {
   if (b.length === 4) return ipv4At(b, 0)
   return b.length === 16 ? ipv6Text(Array.from({ length: 8 }, (_, i) => u16(b, 2 * i))) : undefined

@@ -1,30 +1,32 @@
-/** IPv4 addresses in frames and as integers. These functions run for each frame, so they make no objects of ipaddr.js. */
+/**
+ * Converts IPv4 addresses to and from bytes and integers. This runs for each frame, so it avoids the allocations of ipaddr.js.
+ */
 import type { Ip } from './address.ts'
 import { u8 } from './bytes.ts'
 
-const ZERO = 48 // '0'
-const DOT = 46
+const CHAR_ZERO = 48 // '0'
+const CHAR_DOT = 46
 
-/** The 32 bits of a canonical IPv4 address, 0 to 2^32 - 1, without looking whether it is one. */
+/** Converts an IPv4 address to an unsigned 32-bit integer. It does not check that `ip` is IPv4. */
 export function ipv4Int(ip: Ip): number {
   let address = 0
-  let field = 0
+  let octet = 0
   for (let i = 0; i < ip.length; i++) {
-    const c = ip.charCodeAt(i)
-    if (c === DOT) {
-      address = (address << 8) | field
-      field = 0
-    } else field = field * 10 + c - ZERO
+    const charCode = ip.charCodeAt(i)
+    if (charCode === CHAR_DOT) {
+      address = (address << 8) | octet
+      octet = 0
+    } else octet = octet * 10 + charCode - CHAR_ZERO
   }
-  return ((address << 8) | field) >>> 0
+  return ((address << 8) | octet) >>> 0
 }
 
-/** The address of 32 bits. */
+/** Formats a 32-bit integer as a dotted address. */
 export function ipv4Text(address: number): Ip {
   return `${address >>> 24}.${(address >>> 16) & 255}.${(address >>> 8) & 255}.${address & 255}` as Ip
 }
 
-/** The four bytes at an offset as an address. */
+/** Reads the address in the four bytes at `offset`. */
 export function ipv4At(b: Uint8Array, offset: number): Ip {
   return `${u8(b, offset)}.${u8(b, offset + 1)}.${u8(b, offset + 2)}.${u8(b, offset + 3)}` as Ip
 }

@@ -1,6 +1,6 @@
 import { HEX, u8 } from './bytes.ts'
 
-/** Six bytes as lower-case hex with colons: `===` compares. */
+/** A MAC address in lower-case hex with colons, so that `===` compares addresses. */
 export type Mac = string & { readonly __mac: never }
 
 export const BROADCAST_MAC = 'ff:ff:ff:ff:ff:ff' as Mac
@@ -9,7 +9,7 @@ export const MAC_LENGTH = 6
 const COLONS = /^[0-9a-f]{2}(:[0-9a-f]{2}){5}$/i
 const HYPHENS = /^[0-9a-f]{2}(-[0-9a-f]{2}){5}$/i
 
-/** Six bytes of two hex digits, with colons or with hyphens throughout; undefined for anything else. */
+/** Parses `aa:bb:cc:dd:ee:ff` or `aa-bb-cc-dd-ee-ff`, in either case. Returns undefined for anything else. */
 export function parseMac(text: string): Mac | undefined {
   if (COLONS.test(text)) return text.toLowerCase() as Mac
   return HYPHENS.test(text) ? (text.toLowerCase().replaceAll('-', ':') as Mac) : undefined
@@ -21,13 +21,13 @@ export function macBytes(mac: Mac): Uint8Array {
   return b
 }
 
-/** The value of a lower-case hex digit: from 97, `a`, on nine more than the lower four bits say. */
+/** Returns the value of a lower-case hex digit. The low four bits of its code are 0–9 for digits, and 1–6 for `a` (97) to `f`. */
 function nibble(text: string, i: number): number {
   const c = text.charCodeAt(i)
   return (c & 15) + (c < 97 ? 0 : 9)
 }
 
-/** The six bytes at an offset as an address. */
+/** Reads the MAC address in the six bytes at `offset`. */
 export function macAt(b: Uint8Array, offset: number): Mac {
   const hex = (i: number) => HEX[u8(b, offset + i)]
   return `${hex(0)}:${hex(1)}:${hex(2)}:${hex(3)}:${hex(4)}:${hex(5)}` as Mac

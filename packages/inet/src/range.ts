@@ -11,8 +11,8 @@ export interface AddressesFault {
 }
 
 /**
- * The networks of one entry in ascending order, or what is wrong with it. Host bits of a CIDR are masked away; an address alone is
- * no CIDR. A range becomes the fewest networks that hold exactly its addresses.
+ * Parses one entry into CIDRs in ascending order, or returns what is wrong with it. Host bits are cleared, and an address without
+ * a prefix length is refused. A range becomes the fewest CIDRs that cover exactly its addresses.
  */
 export function parseAddresses(entry: string): readonly Cidr[] | AddressesFault {
   const dash = entry.indexOf('-')
@@ -35,33 +35,33 @@ function parseRange(start: string, end: string): readonly Cidr[] | AddressesFaul
   return rangeCidrs(first, last)
 }
 
-/** The fewest networks that hold exactly the addresses from first to last, ascending; both of one family, first <= last. */
+/** Returns the fewest CIDRs that cover exactly `first` to `last`, ascending. Both must be of one family, with first <= last. */
 export function rangeCidrs(first: Ip, last: Ip): readonly Cidr[] {
   const family = familyOf(first)
   const end = ipToInt(last)
   const cidrs: Cidr[] = []
-  for (let at = ipToInt(first); at <= end; ) {
-    const hostBits = widestAt(at, end, family)
-    cidrs.push(cidrOf(family, at, BITS[family] - hostBits))
-    at += 1n << BigInt(hostBits)
+  for (let start = ipToInt(first); start <= end; ) {
+    const hostBits = maxHostBits(start, end, family)
+    cidrs.push(cidrOf(family, start, BITS[family] - hostBits))
+    start += 1n << BigInt(hostBits)
   }
   return cidrs
 }
 
-/** Host bits of the widest network that starts at an address and does not pass the end. */
-function widestAt(at: bigint, end: bigint, family: Family): number {
+/** Returns the number of host bits of the largest CIDR that begins at `start` and does not go past `end`. */
+function maxHostBits(start: bigint, end: bigint, family: Family): number {
   let hostBits = 0
   while (hostBits < BITS[family]) {
     const size = 1n << BigInt(hostBits + 1)
-    if (at % size !== 0n || at + size - 1n > end) break
+    if (start % size !== 0n || start + size - 1n > end) break
     hostBits++
   }
   return hostBits
 }
 
 /**
- * Without white space at both ends, as Go's strings.TrimSpace does it: JavaScript's trim would take a byte order mark and leave
- * U+0085. Character by character, for `\s+$` needs quadratic time on a long line of spaces.
+ * Trims white space as Go's strings.TrimSpace does. JavaScript's trim would also remove a byte order mark, and leave U+0085. It
+ * uses loops, because `\s+$` takes quadratic time on a long run of spaces.
  */
 function trimSpace(text: string): string {
   let from = 0
@@ -80,11 +80,14 @@ function whyNoCidr(entry: string): string {
   return `neither a CIDR nor a range of addresses: ${quote(entry)}`
 }
 
-/** Quoted, control characters escaped, and cut where nobody reads on. A dash of a web page looks like the hyphen of a range. */
+/**
+ * Quotes an entry for a message, escaped and cut to 60 characters. It names the first non-ASCII character, because a dash that
+ * was copied from a web page looks like the hyphen of a range.
+ */
 function quote(text: string): string {
-  const odd = text.charCodeAt(text.search(/[^\0-\x7f]/))
-  const hint = Number.isNaN(odd)
+  const nonAsciiCode = text.charCodeAt(text.search(/[^\0-\x7f]/))
+  const hint = Number.isNaN(nonAsciiCode)
     ? ''
-    : ` (it contains the character U+${odd.toString(16).toUpperCase().padStart(4, '0')}: type it anew)`
+    : ` (it contains the character U+${nonAsciiCode.toString(16).toUpperCase().padStart(4, '0')}: type it anew)`
   return `${JSON.stringify(text.length > 60 ? `${text.slice(0, 60)}…` : text)}${hint}`
 }
