@@ -44,8 +44,9 @@ async function listObjects(kind: NameKind, options: CommonOptions): Promise<read
   const services = [...facts.services.values()]
   if (kind === 'pools') return facts.config.pools.map(({ name }) => name)
   if (kind === 'namespaces') return [connection.namespace, ...services.map(({ namespace }) => namespace)]
-  const only = settings?.serviceNamespace
-  return services.flatMap(({ key, namespace, name }) => (only === undefined ? key : namespace === only ? name : []))
+  const serviceNamespace = settings?.serviceNamespace
+  if (serviceNamespace === undefined) return services.map(({ key }) => key)
+  return services.filter(({ namespace }) => namespace === serviceNamespace).map(({ name }) => name)
 }
 
 const kubeconfigSchema = z.object({ contexts: z.array(z.object({ name: z.string() })) })
@@ -58,11 +59,9 @@ async function listContexts({ kubeconfig }: CommonOptions): Promise<readonly str
 
 export function completion(program: Command, shell: Shell): string {
   const commands = program.createHelp().visibleCommands(program)
-  return {
-    bash: bashScript(commands),
-    zsh: `autoload -Uz bashcompinit && bashcompinit\n${bashScript(commands)}`,
-    fish: fishScript(commands),
-  }[shell]
+  if (shell === 'fish') return fishScript(commands)
+  if (shell === 'zsh') return `autoload -Uz bashcompinit && bashcompinit\n${bashScript(commands)}`
+  return bashScript(commands)
 }
 
 const flagsOf = ({ short, long }: Option): string => [short ?? [], long ?? []].flat().join('|')

@@ -109,7 +109,8 @@ function reportHolder(stretch: Stretch): readonly (HolderReport & { readonly add
   if (holding === undefined) return []
   const { ip: address, claim } = holding
   if (state === 'cool-down') return [{ address, services, state: 'Resting', until: timeText(claim?.cooldown?.until ?? 0) }]
-  return [{ address, services, state: claim === undefined ? 'Shown' : isReleasing(stretch) ? 'Releasing' : 'Claimed' }]
+  if (claim === undefined) return [{ address, services, state: 'Shown' }]
+  return [{ address, services, state: isReleasing(stretch) ? 'Releasing' : 'Claimed' }]
 }
 
 const isReleasing = ({ holding }: Stretch): boolean => holding?.claim?.phase === 'Releasing'

@@ -132,12 +132,10 @@ async function writeAtomically(file: string, text: string, entries: readonly Sav
 
 function renderBackup({ file, formerFile, saved, secretsLeftOut, unknownKinds }: BackupReport): string {
   const counts = Object.entries(saved).map(([kind, count]) => `${count} ${kind}`)
-  return [
-    `${file === '-' ? 'Printed' : `Saved in ${file}`}: ${counts.join(', ')}.`,
-    ...(formerFile === null ? [] : [`The former backup has AddressClaims, so it is kept as ${formerFile}.`]),
-    ...(secretsLeftOut.length > 0
-      ? [`Left out: the Secrets ${secretsLeftOut.join(', ')}, which BGPPeers need. --secrets saves them.`]
-      : []),
-    ...(unknownKinds.length > 0 ? [`The cluster does not have the kinds ${unknownKinds.join(', ')}.`] : []),
-  ].join('\n')
+  const lines = [`${file === '-' ? 'Printed' : `Saved in ${file}`}: ${counts.join(', ')}.`]
+  if (formerFile !== null) lines.push(`The former backup has AddressClaims, so it is kept as ${formerFile}.`)
+  if (secretsLeftOut.length > 0)
+    lines.push(`Left out: the Secrets ${secretsLeftOut.join(', ')}, which BGPPeers need. --secrets saves them.`)
+  if (unknownKinds.length > 0) lines.push(`The cluster does not have the kinds ${unknownKinds.join(', ')}.`)
+  return lines.join('\n')
 }

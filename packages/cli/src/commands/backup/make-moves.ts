@@ -100,7 +100,8 @@ function listMadeMoves(
   const moves = [...planned.values()].flatMap((move) => {
     const isOrdered = move.to.some((ip) => end.claims.get(ip)?.move?.to.has(move.service))
     if (!end.services.has(move.service) && !isOrdered) return []
-    const [from = [], to = move.to] = [start, end].map(({ services }) => services.get(move.service)?.ips)
+    const from = start.services.get(move.service)?.ips ?? []
+    const to = end.services.get(move.service)?.ips ?? move.to
     const isMidway = move.reason === 'Returns' && !isSameSet(to, move.to)
     return isSameSet(from, to) ? [] : { ...move, from, to, reason: isMidway ? 'MakesWay' : move.reason }
   })
@@ -133,9 +134,10 @@ async function writeOrders(
   stop?: AbortSignal,
 ): Promise<void> {
   const changedOrders = orders.filter(({ address, move }) => !isDeepStrictEqual(openMoveOf(claims.get(address), now), move))
-  const stages = Object.groupBy(changedOrders, ({ move, holders }) =>
-    move?.evicts.length ? 'evicting' : holders.length > 0 ? 'held' : 'free',
-  )
+  const stages = Object.groupBy(changedOrders, ({ move, holders }) => {
+    if (move?.evicts.length) return 'evicting'
+    return holders.length > 0 ? 'held' : 'free'
+  })
   const write = async (claim: ClaimView) => {
     const answer = await writeMove(client, claim)
     if (answer.ok || (answer.status === 404 && claim.move === undefined)) return

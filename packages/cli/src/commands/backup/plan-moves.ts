@@ -115,9 +115,11 @@ function withoutHolders(claim: ClaimView): ClaimView {
  */
 function findHopeless({ predictions }: SimulatedRestore, returning: Returning): readonly ServiceKey[] {
   const failing = predictions.filter(({ service, remedy }) => remedy !== null && returning.has(service))
-  const causes = failing.filter(({ by }) => by === null || !returning.has(by))
-  const evident = causes.filter(({ result }) => result !== 'HasOther')
-  return ([evident, causes].find((some) => some.length > 0) ?? failing).map(({ service }) => service)
+  const rootCauses = failing.filter(({ by }) => by === null || !returning.has(by))
+  // With HasOther, a dual-stack Service may merely be waiting for its second address.
+  const clearRootCauses = rootCauses.filter(({ result }) => result !== 'HasOther')
+  if (clearRootCauses.length > 0) return clearRootCauses.map(({ service }) => service)
+  return (rootCauses.length > 0 ? rootCauses : failing).map(({ service }) => service)
 }
 
 function listMoves(

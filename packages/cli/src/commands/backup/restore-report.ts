@@ -133,20 +133,18 @@ export function renderRestore(report: RestoreReport): string {
   const created = dryRun
     ? `Nothing was changed: ${count('Created')} objects would be created`
     : `${count('Created')} objects were created`
-  return [
-    ...(rows.length > 0 ? [table(['SERVICE', 'ADDRESS', 'RESULT', 'MEANING'], rows)] : []),
+  const results = rows.length > 0 ? [table(['SERVICE', 'ADDRESS', 'RESULT', 'MEANING'], rows)] : []
+  const lines = [
+    ...results,
     ...describeRemedies(addresses, report),
     ...objects.flatMap((object) => describeObject(object, dryRun)),
-    ...(secretsLeftOut.length > 0
-      ? [`BGPPeers need the Secrets ${secretsLeftOut.join(', ')}, which are not in the backup.`]
-      : []),
-    ...(ignored.length > 0 ? [`Ignored, because they are not Clarion’s: ${nameSome(ignored)}.`] : []),
-    `${created}, and ${count('Exists') + count('Differs')} exist already.`,
-    ...(count('LeftOut') > 0 ? ['If you need an object that is left out, remove the cause, and repeat the command.'] : []),
-    ...(count('Refused') > 0
-      ? [`The cluster refused ${count('Refused')} objects. Remove the cause, and repeat the command.`]
-      : []),
-    ...describeMoves(report),
-    ...describeInterruption(report),
-  ].join('\n')
+  ]
+  if (secretsLeftOut.length > 0)
+    lines.push(`BGPPeers need the Secrets ${secretsLeftOut.join(', ')}, which are not in the backup.`)
+  if (ignored.length > 0) lines.push(`Ignored, because they are not Clarion’s: ${nameSome(ignored)}.`)
+  lines.push(`${created}, and ${count('Exists') + count('Differs')} exist already.`)
+  if (count('LeftOut') > 0) lines.push('If you need an object that is left out, remove the cause, and repeat the command.')
+  if (count('Refused') > 0)
+    lines.push(`The cluster refused ${count('Refused')} objects. Remove the cause, and repeat the command.`)
+  return [...lines, ...describeMoves(report), ...describeInterruption(report)].join('\n')
 }

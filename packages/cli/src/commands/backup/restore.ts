@@ -190,8 +190,9 @@ async function createMissing(
     if (configFault !== undefined) return outcome('LeftOut', `it would make the configuration invalid: ${configFault}`)
     if (claim !== undefined && !isClaimNeeded(claim, serviceByIp.get(claim.address), target)) return outcome('Skipped')
     const refusals = claim?.holders.map(({ service }) => outranked.get(claim.address)?.get(service)) ?? []
-    if (refusals[0] !== undefined && !refusals.includes(undefined))
-      return outcome('LeftOut', describeOutranking(refusals[0]).message)
+    const [firstRefusal] = refusals
+    const isEveryHolderRefused = firstRefusal !== undefined && !refusals.includes(undefined)
+    if (isEveryHolderRefused) return outcome('LeftOut', describeOutranking(firstRefusal).message)
     if (lacksPool(entry)) return outcome('Skipped', 'its pool is left out')
     if (kind === 'IPAddressPool' && entriesWith('Refused').some((refused) => PROTECTING_KINDS.includes(refused.kind)))
       return outcome('Skipped', 'pools are created only after all claims and reservations')

@@ -67,11 +67,9 @@ const idOf = ({ kind, name }: Draft): string => `${kind}/${name}`
 
 function readObject(value: unknown, objectsOfKind: ObjectsOfKind): readonly Read[] {
   const [apiVersion = '', kind = ''] = [textAt(value, 'apiVersion'), textAt(value, 'kind')]
-  const read = READERS.find(([readerKind, versions]) => readerKind === kind && versions.includes(apiVersion))?.[2](
-    value,
-    objectsOfKind,
-  )
-  if (read !== undefined) return [read].flat()
+  const [, , reader] = READERS.find(([readerKind, versions]) => readerKind === kind && versions.includes(apiVersion)) ?? []
+  const items = reader?.(value, objectsOfKind)
+  if (items !== undefined) return [items].flat()
   const type = `${apiVersion} ${kind}`
   return LOAD_BALANCER_TYPES.test(type) ? [{ why: 'KindWithoutEquivalent', message: `${type} is not converted` }] : []
 }

@@ -175,14 +175,17 @@ function draftAdvertisement({ service, selector, attributes }: AdvertisementEntr
     aggregationLengthV6: service?.aggregationLengthIPv6,
     localPref: localPreference,
     communities: communities && [
-      ...communities.standard.map((community) =>
-        /^\d+$/.test(community) ? `${Number(community) >>> 16}:${Number(community) & 0xffff}` : community,
-      ),
+      ...communities.standard.map(toColonNotation),
       ...communities.wellKnown.map((community) => WELL_KNOWN_COMMUNITIES.get(community) ?? community),
       ...communities.large.map((community) => `large:${community}`),
     ],
   }
   return { kind: 'BGPAdvertisement', name, spec }
+}
+
+/** Cilium also accepts a standard community as one 32-bit number. metallb.io needs its two halves, as in `65000:100`. */
+function toColonNotation(community: string): string {
+  return /^\d+$/.test(community) ? `${Number(community) >>> 16}:${Number(community) & 0xffff}` : community
 }
 
 /** IANA's values for the names of communities. Any other name is passed on, and the validation of the result reports it. */

@@ -87,13 +87,12 @@ function allocationOf(
     ...matchExpressions.filter(({ key }) => key === NAMESPACE_LABEL),
   ].map((expression) => ({ ...expression, key: 'kubernetes.io/metadata.name' }))
   const [first, ...more] = namespaceExpressions
-  const isList = first?.operator === 'In' && more.length === 0
-  return {
-    ...(first && (isList ? { namespaces: first.values } : { namespaceSelectors: [{ matchExpressions: namespaceExpressions }] })),
-    ...(keys.length > 0 && {
-      serviceSelectors: [{ matchLabels: labels, ...(expressions.length > 0 && { matchExpressions: expressions }) }],
-    }),
-  }
+  const allocation: Record<string, unknown> = {}
+  if (first?.operator === 'In' && more.length === 0) allocation.namespaces = first.values
+  else if (first !== undefined) allocation.namespaceSelectors = [{ matchExpressions: namespaceExpressions }]
+  if (keys.length > 0)
+    allocation.serviceSelectors = [{ matchLabels: labels, ...(expressions.length > 0 && { matchExpressions: expressions }) }]
+  return allocation
 }
 
 const policy = z.object({

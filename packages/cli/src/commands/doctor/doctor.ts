@@ -33,7 +33,8 @@ export function runDoctor(
   const onProgress = (done: number, total: number) => showProgress(done === total ? '' : `Tested ${done} of ${total} Services`)
   return repeatUntilHealthy(options.wait ?? 0, warn, async (isLastRound) => {
     const connection = await connectCluster(options, { also: [...BGP_KINDS, 'ConfigurationState'], mayBeForbidden: true })
-    const connects = !options.connect ? 'never' : isLastRound ? 'always' : 'if healthy'
+    const whenToConnect = isLastRound ? 'always' : 'if healthy'
+    const connects = options.connect ? whenToConnect : 'never'
     const examination = await examineInstallation(connection, { named, connects, memory, onProgress }).finally(connection.close)
     const scope = options.given.has('namespace') ? [{ check: 'cluster', ...note(describeScope(connection)) }] : []
     // Suggested commands get options such as --context before rendering, because their length decides how the lines are wrapped.

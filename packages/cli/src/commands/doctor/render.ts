@@ -67,15 +67,16 @@ function renderSummary({ verdict, announced, connections }: Examination, isWide:
   const { unproven = [] } = verdict
   const limits = isWide ? unproven : unproven.slice(0, MAX_UNPROVEN)
   const failed = connections.filter((connection) => connection.verdict.outcome === 'Fails').map(({ service }) => service)
-  return [
-    verdict.message,
-    ...(connections.length === 0 ? [] : [describeConnectionCounts(connections, announced)]),
-    ...(connections.length === 0 || services.length === 0 ? [] : [`Not tested: ${nameSome(services)}.`]),
-    ...(failed.length === 0 || !isWide ? [] : [`Failed: ${failed.join(', ')}.`]),
-    ...limits,
-    ...(limits.length === unproven.length ? [] : ['-o wide names further limits of the test.']),
-    ...(checks.length === 0 || !isWide ? [] : [`Not checked, or only in part: ${checks.join(', ')}.`]),
-  ].join(' ')
+  const sentences = [verdict.message]
+  if (connections.length > 0) {
+    sentences.push(describeConnectionCounts(connections, announced))
+    if (services.length > 0) sentences.push(`Not tested: ${nameSome(services)}.`)
+  }
+  if (isWide && failed.length > 0) sentences.push(`Failed: ${failed.join(', ')}.`)
+  sentences.push(...limits)
+  if (limits.length < unproven.length) sentences.push('-o wide names further limits of the test.')
+  if (isWide && checks.length > 0) sentences.push(`Not checked, or only in part: ${checks.join(', ')}.`)
+  return sentences.join(' ')
 }
 
 function describeConnectionCounts(attempts: readonly Attempt[], announced: number): string {

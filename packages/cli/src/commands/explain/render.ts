@@ -79,18 +79,13 @@ function renderDecision(
     Granted: paint.good(`is given ${addressesInPool} (${how})`),
     Refused: addresses.length > 0 ? `keeps ${addressesInPool}, but its request is refused` : paint.bad('gets no address'),
   }
-  return [
-    `  ${summaries[decision] ?? 'is not handled by Clarion'}\n`,
-    ...[refusal, lost].flatMap((reason) => (reason === null ? [] : renderReason(reason, paint))),
-    additional === null ? '' : renderReason(additional, paint, 'no second address, '),
-    pools.length === 0
-      ? ''
-      : table(
-          ['POOL', 'ANSWER', 'FAMILY', 'FIX'],
-          pools.map(({ pool, says, family, remedy }) => [pool, says, family ?? '-', remedy || '-']),
-          '  ',
-        ),
-  ].join('')
+  let text = `  ${summaries[decision] ?? 'is not handled by Clarion'}\n`
+  if (refusal !== null) text += renderReason(refusal, paint)
+  if (lost !== null) text += renderReason(lost, paint)
+  if (additional !== null) text += renderReason(additional, paint, 'no second address, ')
+  const rows = pools.map(({ pool, says, family, remedy }) => [pool, says, family ?? '-', remedy || '-'])
+  if (rows.length > 0) text += table(['POOL', 'ANSWER', 'FAMILY', 'FIX'], rows, '  ')
+  return text
 }
 
 const renderReason = ({ why, message, remedy }: Reason, paint: Paint, prefix = ''): string =>
@@ -117,28 +112,19 @@ function renderOwner(owner: OwnerPart, { from, at }: AnnouncementPart, paint: Pa
 
 function renderAnnouncement(part: AnnouncementPart, paint: Paint): string {
   const { no: refusal, advertisements, candidates, owners, notes } = part
-  return [
-    ...owners.map((owner) => renderOwner(owner, part, paint)),
-    refusal === null
-      ? ''
-      : refusal.why === 'NoIPAllocated'
-        ? `  ${refusal.why}: ${refusal.message}\n`
-        : renderReason(refusal, paint), // its remedy is above
-    ...(advertisements.length > 0 ? [`  advertised by L2Advertisement ${advertisements.join(', ')}\n`] : []),
-    candidates.length === 0
-      ? ''
-      : table(
-          ['RANK', 'NODE', 'STATE', 'FIX'],
-          candidates.map((candidate) => [
-            String(candidate.rank ?? '-'),
-            candidate.node,
-            describeStanding(candidate, part),
-            (needsFix(candidate, part) && candidate.remedy) || '-',
-          ]),
-          '  ',
-        ),
-    ...notes.map((note) => `  ${note}\n`),
-  ].join('')
+  const lines = owners.map((owner) => renderOwner(owner, part, paint))
+  // The fix for NoIPAllocated is already in the section "Allocation".
+  if (refusal?.why === 'NoIPAllocated') lines.push(`  ${refusal.why}: ${refusal.message}\n`)
+  else if (refusal !== null) lines.push(renderReason(refusal, paint))
+  if (advertisements.length > 0) lines.push(`  advertised by L2Advertisement ${advertisements.join(', ')}\n`)
+  const rows = candidates.map((candidate) => [
+    String(candidate.rank ?? '-'),
+    candidate.node,
+    describeStanding(candidate, part),
+    (needsFix(candidate, part) && candidate.remedy) || '-',
+  ])
+  if (rows.length > 0) lines.push(table(['RANK', 'NODE', 'STATE', 'FIX'], rows, '  '))
+  return [...lines, ...notes.map((note) => `  ${note}\n`)].join('')
 }
 
 function renderBgp({ sentTo, no: refusal, warning, advertisements, routes }: BgpPart, paint: Paint): string {

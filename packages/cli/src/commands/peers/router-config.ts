@@ -46,8 +46,10 @@ function identifier(...names: readonly string[]): string {
 }
 
 const nodeAs = (peer: BgpPeerView) => peer.localASN ?? peer.myASN
-const routerAs = (peer: BgpPeerView) =>
-  peer.peerASN === 'internal' ? nodeAs(peer) : peer.peerASN === 'external' ? '<router-as>' : peer.peerASN
+function routerAs(peer: BgpPeerView): number | string {
+  if (peer.peerASN === 'internal') return nodeAs(peer)
+  return peer.peerASN === 'external' ? '<router-as>' : peer.peerASN
+}
 /** An iBGP peer with an address counts as multihop too: it may be in any subnet, but is not allowed to set ebgpMultiHop. */
 const isMultihop = (peer: BgpPeerView) => peer.ebgpMultiHop || ('address' in peer.at && routerAs(peer) === nodeAs(peer))
 const hasPassword = (peer: BgpPeerView) => Boolean(peer.password || peer.passwordSecret)

@@ -3,7 +3,7 @@
 import type { ClusterFacts } from '@clarion/cluster'
 import { type ConfigObjects, type Configuration, NO_BGP, poolOfAll, readConfig, type ServiceKey } from '@clarion/core'
 import type { Reason } from '@clarion/diagnosis'
-import { BITS, type Cidr, cidrContains, cidrOf } from '@clarion/inet'
+import { BITS, type Cidr, cidrContains, cidrOf, type Ip } from '@clarion/inet'
 import { BGP_KINDS } from '@clarion/kinds'
 import type { ComparisonOptions } from './comparison-options.ts'
 import { type Announced, electorOn, type InForce } from './elector.ts'
@@ -31,12 +31,14 @@ export function compareAnnouncements(
   const configAfter = readInForce(after, options, () => (isMigration ? undefined : configBefore))
   const electBefore = before && configBefore && electorOn(isMigration ? after : before, configBefore, options)
   const electAfter = configAfter && electorOn(after, configAfter, options)
-  return new Map(
-    [...after.services.keys()].map((key): [ServiceKey, AnnouncedPair] => {
-      const [from, to] = [before?.services.has(key) ? electBefore?.(key) : undefined, electAfter?.(key)]
-      return [key, [from, isMigration && from?.routed && to?.no ? { ...to, no: BGP_REFUSED } : to]]
-    }),
-  )
+  const pairs = new Map<ServiceKey, AnnouncedPair>()
+  for (const key of after.services.keys()) {
+    const was = before?.services.has(key) ? electBefore?.(key) : undefined
+    const will = electAfter?.(key)
+    const migrationEndsRoutes = isMigration && was?.routed && will?.no
+    pairs.set(key, [was, migrationEndsRoutes ? { ...will, no: BGP_REFUSED } : will])
+  }
+  return pairs
 }
 
 /** Returns the configuration that the speakers would use. If the BGP objects are invalid, the BGP part comes from `lastValid`. */
@@ -79,14 +81,16 @@ export function warnOfLostProtocols(
   { pools }: Configuration,
 ): readonly string[] {
   const lans = guessLans(after)
+  const isOnLan = (ip: Ip) => lans.some((lan) => cidrContains(lan, ip))
   const warnings = new Set<string>()
   for (const service of after.services.values()) {
     const [was, will] = pairs.get(service.key) ?? []
     if (was === undefined || will?.no !== null) continue
-    const hasIp = (onLan: boolean) => service.ips.some((ip) => lans.some((lan) => cidrContains(lan, ip)) === onLan)
     const warn = (what: string) => warnings.add(`IPAddressPool/${poolOfAll(service, pools)?.name} ${what}`)
-    if (was.routed && !will.routed && hasIp(false)) warn(LOSES_ROUTES)
-    if (was.node !== null && will.node === null && will.routed && hasIp(true)) warn(LOSES_LAN)
+    const losesRoutes = was.routed && !will.routed
+    const keepsOnlyBgp = was.node !== null && will.node === null && will.routed
+    if (losesRoutes && !service.ips.every(isOnLan)) warn(LOSES_ROUTES)
+    if (keepsOnlyBgp && service.ips.some(isOnLan)) warn(LOSES_LAN)
   }
   return [...warnings]
 }

@@ -197,7 +197,8 @@ function changeOf(
   const [from, to] = [[...service.ips], [...addressesOf(decision)]]
   const refusal = decisionReason(decision, context) ?? lossReason(decision, context)
   const node = { from: was?.node ?? null, to: to.length === 0 ? null : (will?.node ?? null) }
-  const silenced = to.length > 0 && will !== undefined && will.no !== null && (isNew || was === undefined || was.no === null)
+  const wasAlreadySilent = !isNew && was !== undefined && was.no !== null
+  const silenced = to.length > 0 && will !== undefined && will.no !== null && !wasAlreadySilent
   const change = classifyChange({ from, to, no: refusal, node, silenced, isNew, isWidened })
   if (change === undefined) return undefined
   const why = silenced && (refusal === null || change === 'Silenced') ? will.no : refusal

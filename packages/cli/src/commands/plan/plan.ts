@@ -123,13 +123,10 @@ export function planEdit(manifests: Manifests, connection: ClusterConnection, op
   const after = overlay(facts, admitted, options.prune, written)
   const report = compare(after)
   const mayBeRename = !report.judged && !options.prune && admitted.config.pools.length > 0
-  const warnings = [
-    ...report.warnings,
-    ...warnOfMistakes(manifests),
-    ...(mayBeRename && compare(overlay(facts, admitted, true, written)).judged ? [PRUNE_HINT] : []),
-    ...(client === undefined ? warnOfFamilies(facts, written) : []),
-    ...(client !== undefined && report.judged ? warnOfPoolOrder(manifests.objects, facts.config, after.config) : []),
-  ]
+  const warnings = [...report.warnings, ...warnOfMistakes(manifests)]
+  if (mayBeRename && compare(overlay(facts, admitted, true, written)).judged) warnings.push(PRUNE_HINT)
+  if (client === undefined) warnings.push(...warnOfFamilies(facts, written))
+  else if (report.judged) warnings.push(...warnOfPoolOrder(manifests.objects, facts.config, after.config))
   return withCaveats({ ...report, warnings }, connection, after, options)
 }
 

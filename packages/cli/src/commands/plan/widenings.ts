@@ -32,7 +32,8 @@ function nameNewPlaces(was: Announced, will: Announced, nodes: readonly NodeView
     const [before, after] = [interfacesOn(was, node), interfacesOn(will, node)]
     if (before === 'all' || (after !== 'all' && after.length === 0)) continue
     if (before.length === 0) newNodes.push(node.name)
-    else for (const name of after === 'all' ? ['all of them'] : after) if (!before.includes(name)) newInterfaces.add(name)
+    else if (after === 'all') newInterfaces.add('all of them')
+    else for (const name of after) if (!before.includes(name)) newInterfaces.add(name)
   }
   return [
     ...(newInterfaces.size > 0 ? [`on more interfaces (${someOf([...newInterfaces].sort())})`] : []),

@@ -76,21 +76,14 @@ export async function findMigration(
   const differences = comparison.differences.map(({ why, severity, message, remedy }) => ({ why, severity, message, remedy }))
   const whyNoSteps = findObstacle(metalLB)
   const steps = whyNoSteps === null ? listSteps(comparison, options) : { steps: [], stepsBack: [] }
-  return {
-    migration: { version, manager, manual: chooseSection(version, manager, image), differences, ...steps, whyNoSteps },
-    warnings: [
-      ...(version !== null && isNewerThanTested(version) ? [warnOfVersion(version)] : []),
-      ...differences.map(({ message }) => message),
-    ],
-    unchecked: [
-      ...unread,
-      ...listUnchecked(metalLB.inventory),
-      ...(manager === null && unread.length === 0 ? ['how MetalLB was installed: its pod has no workload'] : []),
-      ...(version === null
-        ? [`MetalLB's version, because its image names none; the newest tested one is ${TESTED_METALLB}`]
-        : []),
-    ],
-  }
+  const warnings = differences.map(({ message }) => message)
+  if (version !== null && isNewerThanTested(version)) warnings.unshift(warnOfVersion(version))
+  const unchecked = [...unread, ...listUnchecked(metalLB.inventory)]
+  if (manager === null && unread.length === 0) unchecked.push('how MetalLB was installed: its pod has no workload')
+  if (version === null)
+    unchecked.push(`MetalLB's version, because its image names none; the newest tested one is ${TESTED_METALLB}`)
+  const manual = chooseSection(version, manager, image)
+  return { migration: { version, manager, manual, differences, ...steps, whyNoSteps }, warnings, unchecked }
 }
 
 function listUnchecked({ source, helm, unread }: Inventory): readonly string[] {

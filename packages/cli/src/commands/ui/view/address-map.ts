@@ -23,14 +23,11 @@ function describePool({ view: pool, ranges, counts }: PoolPlan, hasMap: boolean)
     const stretches = hasMap ? familyRanges.flatMap((range) => range.stretches) : []
     const isSmall = Object.values(count).reduce((sum, n) => sum + n) <= MAX_GRID_ADDRESSES
     const teams = listTeams(pool)
-    const about = [
-      familyRanges
-        .map(({ written }, i) => (i < MAX_RANGES ? written : '…'))
-        .slice(0, MAX_RANGES + 1)
-        .join(', '),
-      ...(teams.length > 0 ? [`for ${teams.join(', ')}`] : []),
-      ...(pool.autoAssign ? [] : ['only on request']),
-    ]
+    const rangeTexts = familyRanges.slice(0, MAX_RANGES).map(({ written }) => written)
+    if (familyRanges.length > MAX_RANGES) rangeTexts.push('…')
+    const about = [rangeTexts.join(', ')]
+    if (teams.length > 0) about.push(`for ${teams.join(', ')}`)
+    if (!pool.autoAssign) about.push('only on request')
     const { used, reserved, excluded, cluster, free } = count
     return {
       name: pool.name,

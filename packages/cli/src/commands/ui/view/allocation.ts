@@ -54,16 +54,8 @@ function tabulateReservations(index: AddressIndex, { services }: ClusterFacts): 
     const fault = conditions.find(({ type, status }) => status === (type === 'Ready' ? 'False' : 'True'))
     const purpose = mode === 'Exclude' ? 'excluded' : `for ${few(listReservedFor(reservation), ', ') || 'no Service'}`
     const use = heldBy === undefined ? purpose : `${purpose}; used by ${heldBy}`
-    return [
-      link('reservation', name),
-      code(
-        few(
-          entries.map(({ written }) => written),
-          ', ',
-        ),
-      ),
-      fault === undefined ? soft(use) : bad(fault.reason),
-    ]
+    const ranges = entries.map(({ written }) => written)
+    return [link('reservation', name), code(few(ranges, ', ')), fault === undefined ? soft(use) : bad(fault.reason)]
   })
   return tabulateBadFirst('Reservations', rows)
 }
@@ -78,13 +70,9 @@ function tabulateQuotas({ constraints }: AddressIndex): Table {
       const [fullest] = used.toSorted((a, b) => b[family] - a[family])
       const count = fullest?.[family] ?? 0
       const text = `${count} of ${limit} ${FAMILY_NAMES[family]} addresses`
-      const whose =
-        quota.scope === 'Together'
-          ? 'in its namespaces together'
-          : fullest === undefined
-            ? 'in each namespace'
-            : `in ${fullest.namespace}, the fullest namespace`
-      return [[plain(quota.name), count < limit ? plain(text) : bad(text), soft(whose)]]
+      const perNamespace = fullest === undefined ? 'in each namespace' : `in ${fullest.namespace}, the fullest namespace`
+      const scope = quota.scope === 'Together' ? 'in its namespaces together' : perNamespace
+      return [[plain(quota.name), count < limit ? plain(text) : bad(text), soft(scope)]]
     })
   })
   return tabulateBadFirst('Quotas', rows)

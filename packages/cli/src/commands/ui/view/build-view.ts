@@ -200,7 +200,9 @@ function describeRouter(name: string, { allocation }: Survey): string {
   const peer = allocation.config?.bgp?.peers.find((candidate) => candidate.name === name)
   if (peer === undefined) return ''
   const { at, peerASN } = peer
-  return `${'address' in at ? at.address : 'interface' in at ? at.interface : `${at.gateway} gateway`}, AS ${peerASN}`
+  if ('address' in at) return `${at.address}, AS ${peerASN}`
+  if ('interface' in at) return `${at.interface}, AS ${peerASN}`
+  return `${at.gateway} gateway, AS ${peerASN}`
 }
 
 const listPeers = (survey: Survey): readonly PeerRow[] =>

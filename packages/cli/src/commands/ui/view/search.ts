@@ -1,6 +1,6 @@
 import { few, lookUpAddress } from '@clarion/core'
 import { parseIp } from '@clarion/inet'
-import { type Cell, formatCount, SERVICE_STATES, type Subject, type Table } from '@clarion/ui'
+import { type Cell, formatCount, SERVICE_STATES, type ServiceFilter, type Table } from '@clarion/ui'
 import { describeAddressUse } from './address-map.ts'
 import { code, link, plain, soft, tabulate } from './cells.ts'
 import { describeIps, hasPort, listServices } from './services.ts'
@@ -13,50 +13,65 @@ const MAX_HITS = 50
  * it.
  */
 export function findSubjects(text: string, survey: Survey): Table {
-  const { allocation, speakers } = survey
   const query = text.trim().toLowerCase()
-  const matches = (name: string) => query !== '' && name.includes(query)
-  const named = (kind: Subject['kind'], names: readonly string[], what: Cell) =>
-    [...new Set(names)].filter(matches).map((name) => [link(kind, name), plain(''), what])
-  const ip = parseIp(query)
-  const planned = ip && allocation.pools && lookUpAddress(allocation.pools.plan, ip)
-  const reservations = [...(allocation.pools?.index.constraints.reserved.all() ?? [])]
-  const state = SERVICE_STATES.find((known) => known.toLowerCase() === query)
-  const all = listServices(survey)
-  const byName = all.filter(({ view }) => matches(view.key) || view.ips.some((address) => matches(address) || address === ip))
-  const byPort = all.filter(({ view }) => hasPort(view, query))
-  const services = new Set([...byPort, ...all.filter((service) => service.state === state), ...byName])
-  const rest = state !== undefined ? { state } : byPort.length > byName.length ? { port: query } : { text: query }
-  const rows = [
-    ...(planned?.pool !== undefined && planned.stretch.state !== 'used'
-      ? [[link('address', query), link('pool', planned.pool.name), soft(describeAddressUse(planned))]]
-      : []),
-    ...named(
-      'node',
-      speakers.nodes.map(({ name }) => name),
-      soft('node'),
-    ),
-    ...(allocation.pools?.plan.pools ?? [])
-      .filter(({ view }) => [view.name, ...view.written].some(matches))
-      .map(({ view }) => [link('pool', view.name), code(few(view.written, ', ')), soft('pool')]),
-    ...reservations
-      .map(({ name, entries }) => ({ name, ranges: entries.map(({ written }) => written) }))
-      .filter(({ name, ranges }) => [name, ...ranges].some(matches))
-      .map(({ name, ranges }) => [link('reservation', name), code(few(ranges, ', ')), soft('reservation')]),
-    ...named(
-      'peer',
-      speakers.sessions.map(({ peer }) => peer),
-      soft('BGP peer'),
-    ),
-    ...Array.from(services, ({ view, owner }) => [link('service', view.key), describeIps(view), owner]),
-  ]
-  const rank = ([name, address]: readonly Cell[]) =>
-    Math.max(
-      ...[name?.text, ...(name?.kind === 'service' ? (address?.text.split(', ') ?? []) : [])].map(
-        (cellText) => Number(cellText === query) + Number(cellText?.endsWith(query)),
-      ),
-    )
+  const services = findServices(query, survey)
+  const rows = [...findUnusedAddress(query, survey), ...findByName(query, survey), ...services.rows]
   const title = rows.length === 0 ? 'Nothing has this name, address or port.' : `${formatCount(rows.length)} found`
-  const ranked = rows.map((row) => ({ row, rank: rank(row) })).sort((a, b) => b.rank - a.rank)
-  return { ...tabulate(title, ranked, ({ row }) => row, MAX_HITS), ...(services.size > 0 && { rest }) }
+  const ranked = rows.map((row) => ({ row, rank: rankHit(row, query) })).sort((a, b) => b.rank - a.rank)
+  const hits = tabulate(title, ranked, ({ row }) => row, MAX_HITS)
+  return services.rows.length > 0 ? { ...hits, rest: services.filter } : hits
+}
+
+const contains = (text: string, query: string): boolean => query !== '' && text.includes(query)
+
+/** Returns the matching Services, and the filter that comes closest to showing them in the table of Services. */
+function findServices(query: string, survey: Survey): { readonly rows: Table['rows']; readonly filter: Partial<ServiceFilter> } {
+  const ip = parseIp(query)
+  const state = SERVICE_STATES.find((name) => name.toLowerCase() === query)
+  const all = listServices(survey)
+  const matchesAddress = (address: string) => contains(address, query) || address === ip
+  const byName = all.filter(({ view }) => contains(view.key, query) || view.ips.some(matchesAddress))
+  const byPort = all.filter(({ view }) => hasPort(view, query))
+  const byState = all.filter((service) => service.state === state)
+  const services = new Set([...byPort, ...byState, ...byName])
+  const rows = Array.from(services, ({ view, owner }) => [link('service', view.key), describeIps(view), owner])
+  if (state !== undefined) return { rows, filter: { state } }
+  return { rows, filter: byPort.length > byName.length ? { port: query } : { text: query } }
+}
+
+/** A used address needs no row of its own, because its Services are hits. */
+function findUnusedAddress(query: string, { allocation: { pools } }: Survey): Table['rows'] {
+  const ip = parseIp(query)
+  const entry = ip && pools && lookUpAddress(pools.plan, ip)
+  if (entry?.pool === undefined || entry.stretch.state === 'used') return []
+  return [[link('address', query), link('pool', entry.pool.name), soft(describeAddressUse(entry))]]
+}
+
+/** Finds nodes, pools, reservations and BGP peers. Pools and reservations also match by the text of their ranges. */
+function findByName(query: string, { allocation: { pools }, speakers }: Survey): Table['rows'] {
+  const matches = (text: string) => contains(text, query)
+  const rows: Cell[][] = []
+  for (const node of new Set(speakers.nodes.map(({ name }) => name))) {
+    if (matches(node)) rows.push([link('node', node), plain(''), soft('node')])
+  }
+  for (const { view: pool } of pools?.plan.pools ?? []) {
+    if ([pool.name, ...pool.written].some(matches))
+      rows.push([link('pool', pool.name), code(few(pool.written, ', ')), soft('pool')])
+  }
+  for (const { name, entries } of pools?.index.constraints.reserved.all() ?? []) {
+    const ranges = entries.map(({ written }) => written)
+    if ([name, ...ranges].some(matches)) rows.push([link('reservation', name), code(few(ranges, ', ')), soft('reservation')])
+  }
+  for (const peer of new Set(speakers.sessions.map((session) => session.peer))) {
+    if (matches(peer)) rows.push([link('peer', peer), plain(''), soft('BGP peer')])
+  }
+  return rows
+}
+
+/** An exact match ranks highest, and then a match at the end. So a search for "2.1" lists 192.0.2.1 before 192.0.2.10. */
+function rankHit([name, addresses]: readonly Cell[], query: string): number {
+  const ips = name?.kind === 'service' ? (addresses?.text.split(', ') ?? []) : []
+  const texts = [name?.text, ...ips]
+  if (texts.includes(query)) return 2
+  return texts.some((text) => text?.endsWith(query)) ? 1 : 0
 }

@@ -67,14 +67,20 @@ function toTrouble({
   const fullRemedy = cause ? `solve its cause first: ${cause.name}, ${cause.state}` : (ownRemedy ?? '')
   // The remedy of a release hold ends in a kubectl command, which is split off so that the UI can offer to copy it.
   const [remedy = '', command] = kind === 'held-release' ? fullRemedy.split(/ (?=kubectl )/) : [fullRemedy]
+  const beforeAge = kind === 'waiting' ? ', age' : ' for'
   return {
-    name: subjectKind === undefined ? plain(name) : subjectKind === 'address' ? code(name) : link(subjectKind, name),
-    state: since === null ? state : `${state}${kind === 'waiting' ? ', age' : ' for'}`,
+    name: nameCell(name, subjectKind),
+    state: since === null ? state : state + beforeAge,
     since,
     message,
     remedy,
     ...(command !== undefined && { command }),
   }
+}
+
+function nameCell(name: string, kind: Found['is']): Cell {
+  if (kind === undefined) return plain(name)
+  return kind === 'address' ? code(name) : link(kind, name)
 }
 
 /**
