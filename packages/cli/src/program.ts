@@ -62,7 +62,7 @@ import { type Answer, FORMATS } from './output/answer.ts'
 import { listPrograms } from './programs.ts'
 
 /** Receives the result of a command, to print it and set the exit code. */
-export type Take = (answer: Answer, options: Partial<CommonOptions> & Pick<CommonOptions, 'output'>) => void
+export type AnswerHandler = (answer: Answer, options: Partial<CommonOptions> & Pick<CommonOptions, 'output'>) => void
 
 interface ConvertOptions extends Pick<CommonOptions, 'output' | 'namespace'> {
   readonly filename: readonly string[]
@@ -83,8 +83,8 @@ type Print = (text: string) => void
 
 interface CommandContext {
   readonly program: Command
-  readonly take: Take
-  readonly say: Print
+  readonly onAnswer: AnswerHandler
+  readonly print: Print
   readonly warn: Print
   /** Prints a progress line. On a terminal it replaces the previous one. */
   readonly showProgress: Print
@@ -92,7 +92,7 @@ interface CommandContext {
 
 /** Builds the commander program. `print` writes output other than an Answer to stdout, and `warn` writes to stderr. */
 export function makeProgram(
-  onAnswer: Take,
+  onAnswer: AnswerHandler,
   print: Print = () => {},
   warn: Print = () => {},
   showProgress: Print = () => {},
@@ -101,7 +101,7 @@ export function makeProgram(
     .description('Inspects and troubleshoots the Clarion load balancer. Only restore, leave and netbox change the cluster.')
     .version(VERSION, '--version')
 
-  const commands: CommandContext = { program, take: onAnswer, say: print, warn, showProgress }
+  const commands: CommandContext = { program, onAnswer, print, warn, showProgress }
   addReportCommands(commands)
   addCheckCommands(commands)
   addUpkeepCommands(commands)
@@ -112,7 +112,7 @@ export function makeProgram(
 }
 
 /** Adds the commands that show what the cluster has. */
-function addReportCommands({ program, take: onAnswer, say: print }: CommandContext): void {
+function addReportCommands({ program, onAnswer, print }: CommandContext): void {
   const addCommand = (name: string) => acceptServiceNamespace(program.command(name))
   const setClusterAction = clusterActionSetter(onAnswer)
   addClusterOptions(addCommand('ui').description('open the web UI: who answers for what, what moved, what waits and why'))
@@ -194,7 +194,7 @@ function addReportCommands({ program, take: onAnswer, say: print }: CommandConte
 }
 
 /** Adds the commands that look for problems. */
-function addCheckCommands({ program, showProgress, take: onAnswer, warn }: CommandContext): void {
+function addCheckCommands({ program, showProgress, onAnswer, warn }: CommandContext): void {
   addCommonOptions(acceptServiceNamespace(program.command('doctor')).alias('status'))
     .description('check the cluster and this machine, and connect to Services; -o wide shows all findings')
     .argument('[address...]', 'addresses to test by ARP (IPv4), ping and connections (default: those of the cluster)')
@@ -261,7 +261,7 @@ const migrationOption = (flags: string, about: string): Option =>
   new Option(flags, about).conflicts(['filename', 'prune', 'offline', 'nodeFailure'])
 
 /** Adds the commands that write to the cluster or to a file. */
-function addUpkeepCommands({ program, take: onAnswer, warn }: CommandContext): void {
+function addUpkeepCommands({ program, onAnswer, warn }: CommandContext): void {
   const setClusterAction = clusterActionSetter(onAnswer)
   addCommonOptions(
     program
@@ -336,7 +336,7 @@ function addUpkeepCommands({ program, take: onAnswer, warn }: CommandContext): v
   })
 }
 
-function addToolCommands({ program, take: onAnswer, say: print, warn }: CommandContext): void {
+function addToolCommands({ program, onAnswer, print, warn }: CommandContext): void {
   program
     .command('convert')
     .description('convert pools and BGP peers of other load balancers to objects of metallb.io')
@@ -374,7 +374,7 @@ const appendValue = (value: string, before: readonly string[] = []): readonly st
  * the command's arguments, passes on its Answer, and disconnects.
  */
 const clusterActionSetter =
-  (onAnswer: Take) =>
+  (onAnswer: AnswerHandler) =>
   <O extends CommonOptions>(
     command: Command,
     work: (connection: ClusterConnection, options: O, words: readonly string[]) => Promise<Answer>,

@@ -2,7 +2,7 @@ import { CommandRefused } from '@clarion/program'
 import { forTerminal } from '@clarion/program/printable'
 import { CommanderError, type OptionValues } from 'commander'
 import { moveOptionsBehindCommand } from './options.ts'
-import { type Answer, printed } from './output/answer.ts'
+import { type Answer, formatAnswer } from './output/answer.ts'
 import { paintFor } from './output/paint.ts'
 import { type ClusterCommands, commandsAt } from './output/shell.ts'
 import { makeProgram } from './program.ts'
@@ -30,7 +30,7 @@ export async function runCommand(
     (answer: Answer, options) => {
       const { output } = options
       code = answer.code
-      const text = printed(
+      const text = formatAnswer(
         withClusterOptions(answer, commandsAt(options)),
         output,
         paintFor(stdout.isTTY === true, env, stdout.columns),

@@ -1,7 +1,7 @@
 /** Names, numbers and times as the page writes them. */
 
 /** Escapes invisible and direction-changing characters as \uXXXX, so that one name cannot pose as another. */
-export const reveal = (text: string): string =>
+export const escapeInvisible = (text: string): string =>
   text.replace(/[\p{Cc}\p{Cf}]/gu, (char) => `\\u${char.codePointAt(0)?.toString(16).padStart(4, '0')}`)
 
 /** Adds thousands separators. A huge count, such as the size of an IPv6 pool, is not spelled out. */

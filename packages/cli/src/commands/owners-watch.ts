@@ -30,8 +30,7 @@ const GATHER_MS = 200
 
 export type OwnersEvent = {
   readonly at: string
-} & // An address event has all owners of one address of a Service. An empty list means that the Service has released it.
-(
+} & ( // An address event has all owners of one address of a Service. An empty list means that the Service has released it.
   | { readonly type: 'address'; readonly address: string; readonly service: string; readonly owners: readonly OwnerReport[] }
   | { readonly type: 'node'; readonly node: string; readonly lost: boolean }
   | ({ readonly type: 'move' } & Move)

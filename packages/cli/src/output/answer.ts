@@ -18,7 +18,7 @@ export interface Answer {
   readonly isVerbatim?: boolean
 }
 
-export function printed({ value, text }: Answer, format: Format, paint: Paint): string {
+export function formatAnswer({ value, text }: Answer, format: Format, paint: Paint): string {
   if (format === 'json') return `${JSON.stringify(value, undefined, 2)}\n`
   if (format === 'yaml') return stringify(JSON.parse(JSON.stringify(value)), { aliasDuplicateObjects: false })
   return `${text(paint).trimEnd()}\n`

@@ -31,7 +31,7 @@ const MAX_GROUPS = 8
 
 export function predict(scene: Scene, maxOrders = MAX_ORDERS): Prediction {
   const edits = findEdits(scene)
-  const { simulation, standing: unmatchedBefore, ending } = simulateReportedOrder(scene, edits)
+  const { simulation, unmatchedBefore, ending } = simulateReportedOrder(scene, edits)
   if (ending.releaseHold !== undefined) simulation.confirmRelease()
   const confirmed = ending.releaseHold && simulateGroups(simulation, [])
   const alternatives = new Map<ServiceKey, (readonly Ip[])[]>()
@@ -55,7 +55,7 @@ export function predict(scene: Scene, maxOrders = MAX_ORDERS): Prediction {
 interface Simulated {
   readonly simulation: Simulation
   /** The reservations and quotas that had no pool before the edits. */
-  readonly standing: readonly Unmatched[]
+  readonly unmatchedBefore: readonly Unmatched[]
   readonly ending: Ending
 }
 
@@ -67,7 +67,7 @@ interface Simulated {
 function simulateReportedOrder(scene: Scene, edits: readonly Edit[]): Simulated {
   const simulate = (...groups: readonly (readonly Edit[])[]): Simulated => {
     const simulation = new Simulation(scene)
-    return { simulation, standing: findUnmatched(simulation.index), ending: simulateGroups(simulation, groups) }
+    return { simulation, unmatchedBefore: findUnmatched(simulation.index), ending: simulateGroups(simulation, groups) }
   }
   const together = simulate(edits)
   const isOfHeldService = ({ name }: Edit) => together.ending.releaseHold?.lost.has(name)

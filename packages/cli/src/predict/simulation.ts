@@ -81,7 +81,7 @@ export class Simulation {
   /** Whether the Services that wait for an address should get another try. */
   #isAddressFreed = false
   /** The token with which the operator has confirmed a release hold. */
-  #confirmed: string | undefined
+  #confirmedToken: string | undefined
   #elapsedMs = 0
   #versions = 0
 
@@ -93,14 +93,14 @@ export class Simulation {
     this.#index = rebuildAddressIndex({ ...indexedFacts(before), config: undefined, lbClass, assumesSync })
     this.#otherAllocatorActive = isOtherAllocatorActive(before)
     this.#marked = new Set(allKeys(before))
-    this.#confirmed = after.confirmedRelease
+    this.#confirmedToken = after.confirmedRelease
     const { services } = this.#objects
     this.#guard = new ReleaseGuard({
       services,
       nodes: before.nodes,
       index: this.#index,
       lbClass,
-      lossContext: () => ({ confirmedToken: this.#confirmed, now: this.#elapsedMs, hash: sha256 }),
+      lossContext: () => ({ confirmedToken: this.#confirmedToken, now: this.#elapsedMs, hash: sha256 }),
       wallNow: () => scene.now,
       onEvaluated: () => this.#mark(services.keys()),
     })
@@ -196,7 +196,7 @@ export class Simulation {
   /** The operator confirms the release that is held. */
   confirmRelease(): void {
     this.#guard.evaluateLosses() // The token depends on claims, which may have been written since.
-    this.#confirmed = this.#guard.state.releaseHold?.token
+    this.#confirmedToken = this.#guard.state.releaseHold?.token
     this.#guard.evaluateLosses()
   }
 

@@ -1,6 +1,6 @@
 /** The pools with their address maps. Each state has a shape of its own, so the map needs no colour. */
 import type { VNode } from 'preact'
-import { countOf, formatCount, reveal } from '../format.ts'
+import { countOf, escapeInvisible, formatCount } from '../format.ts'
 import { type AddressState, type ListedPool, type MapStretch, type PoolRow, STATE_WORDS, type View } from '../view.ts'
 import { linkTo } from './navigation.ts'
 import { Folded, Rows, Text } from './parts.tsx'
@@ -20,7 +20,7 @@ export function Pools({ pools, arePoolsOld }: View): VNode {
       <Folded
         rows={[...shown, ...folded].map((pool) => <Pool key={`${pool.name} ${pool.family}`} {...pool} />)}
         shown={shown.length}
-        ofRest={`with ${countOf(used, 'used address', 'used addresses')}${urgent > 0 ? `; ${countOf(urgent, 'needs', 'need')} attention` : ''}`}
+        summarySuffix={`with ${countOf(used, 'used address', 'used addresses')}${urgent > 0 ? `; ${countOf(urgent, 'needs', 'need')} attention` : ''}`}
       />
     </div>
   )
@@ -75,7 +75,7 @@ const Grid = ({ grid }: { grid: readonly MapStretch[] }): VNode => (
           class={state}
           href={linkTo('address', address)}
           tabIndex={-1}
-          title={reveal(`${address} is ${STATE_WORDS[state]}${note && `: ${note}`}`)}
+          title={escapeInvisible(`${address} is ${STATE_WORDS[state]}${note && `: ${note}`}`)}
         >
           {/\w*$/.exec(address)?.[0] || '0'}
         </a>

@@ -1,18 +1,18 @@
 import type { VNode } from 'preact'
 import { useLayoutEffect, useRef } from 'preact/hooks'
-import { reveal } from '../format.ts'
+import { escapeInvisible } from '../format.ts'
 import { type Route, writeRoute } from '../route.ts'
 import type { Details } from '../view.ts'
 import { Pool } from './address-map.tsx'
 import { useFetched } from './hooks.ts'
 import { Message } from './manual.tsx'
-import { changeRoute, presentRoute } from './navigation.ts'
+import { changeRoute, currentRoute } from './navigation.ts'
 import { Pager } from './pager.tsx'
 import { Command, Needs, Rows, ShareButton } from './parts.tsx'
 
 /** A modal dialog that is open while the URL names a subject, such as a Service or a node. */
 export function DetailsOfLocation({ revision }: { revision: number }): VNode {
-  const route = presentRoute()
+  const route = currentRoute()
   const subject = route.subject && `${route.subject.kind} ${route.subject.name}`
   const dialog = useRef<HTMLDialogElement>(null)
   useLayoutEffect(() => (subject === undefined ? dialog.current?.close() : dialog.current?.showModal()), [subject])
@@ -31,12 +31,12 @@ export function DetailsOfLocation({ revision }: { revision: number }): VNode {
 
 function Contents({ route, revision }: { route: Route; revision: number }): VNode {
   const details = useFetched<Details>(`details?${writeRoute(route)}`, revision)
-  const loadingText = `Asking about ${route.subject?.kind} ${reveal(route.subject?.name ?? '')} …`
+  const loadingText = `Asking about ${route.subject?.kind} ${escapeInvisible(route.subject?.name ?? '')} …`
   if (typeof details !== 'object') return <p class="soft">{details === 'failed' ? 'clarion ui does not answer.' : loadingText}</p>
   const { title, notes, needs, pools, tables, command } = details
   return (
     <>
-      <h2>{reveal(title)}</h2>
+      <h2>{escapeInvisible(title)}</h2>
       {needs.length > 0 && <Needs needs={needs} />}
       {notes.map((note) => (
         <p key={note}>

@@ -33,14 +33,14 @@ export async function fetchJson<T>(path: string): Promise<T | 'failed'> {
  */
 export function useFetched<T>(path: string, revision: number): T | 'failed' | undefined {
   const requestKey = `${useThrottled(revision, REFETCH_EVERY_MS)} ${path}`
-  const [fetched, setFetched] = useState<{ readonly wanted: string; readonly answer: T | 'failed' }>()
+  const [fetched, setFetched] = useState<{ readonly requestKey: string; readonly answer: T | 'failed' }>()
   const isFetching = useRef(false)
   useEffect(() => {
-    if (isFetching.current || fetched?.wanted === requestKey) return
+    if (isFetching.current || fetched?.requestKey === requestKey) return
     isFetching.current = true
     void fetchJson<T>(path).then((answer) => {
       isFetching.current = false
-      setFetched({ wanted: requestKey, answer })
+      setFetched({ requestKey, answer })
     })
   }, [path, requestKey, fetched])
   return fetched?.answer

@@ -1,5 +1,5 @@
 import type { VNode } from 'preact'
-import { reveal } from '../format.ts'
+import { escapeInvisible } from '../format.ts'
 
 /** scripts/build.ts fills in the URL of the folder docs. It is empty unless the release is published. */
 declare const MANUAL_URL: string
@@ -19,6 +19,10 @@ export function Message({ text }: { text: string }): VNode {
   // `split` puts the captured paths at the odd indexes.
   const pieces = MANUAL_URL === '' ? [text] : text.split(CITED_PAGE)
   return (
-    <>{pieces.map((piece, i) => (i % 2 === 0 ? reveal(piece) : <ManualLink key={i} path={piece} text={`docs${piece}`} />))}</>
+    <>
+      {pieces.map((piece, i) =>
+        i % 2 === 0 ? escapeInvisible(piece) : <ManualLink key={i} path={piece} text={`docs${piece}`} />,
+      )}
+    </>
   )
 }

@@ -2,17 +2,17 @@
 import { fragmentOf, NO_FILTER, type Route, readRoute } from '../route.ts'
 import type { ServiceFilter, Subject } from '../view.ts'
 
-export const presentRoute = (): Route => readRoute(location.hash)
+export const currentRoute = (): Route => readRoute(location.hash)
 
 /** Returns a link that opens the details of a subject. The table of Services behind the dialog keeps its filters and its page. */
 export const linkTo = (kind: Subject['kind'], name: string): string =>
-  fragmentOf({ ...presentRoute(), subject: { kind, name }, detailsPage: 1 })
+  fragmentOf({ ...currentRoute(), subject: { kind, name }, detailsPage: 1 })
 
 export const linkToServices = (filter: Partial<ServiceFilter>): string =>
-  fragmentOf({ ...presentRoute(), ...NO_FILTER, ...filter, page: 1, subject: undefined })
+  fragmentOf({ ...currentRoute(), ...NO_FILTER, ...filter, page: 1, subject: undefined })
 
 /** Updates the URL, and renders again. Pass `replaceState` for a change that the Back button should skip. */
 export function changeRoute(change: Partial<Route>, how: 'pushState' | 'replaceState' = 'pushState'): void {
-  history[how](null, '', fragmentOf({ ...presentRoute(), ...change }))
+  history[how](null, '', fragmentOf({ ...currentRoute(), ...change }))
   dispatchEvent(new Event('hashchange'))
 }

@@ -1,7 +1,7 @@
 /** Shows which node announces which addresses: a card for each node, or a small tile if there are many nodes. */
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
-import { countOf, formatCount, reveal } from '../format.ts'
+import { countOf, escapeInvisible, formatCount } from '../format.ts'
 import { type AddressRow, MAX_CARDS, type NodeCard } from '../view.ts'
 import { linkTo } from './navigation.ts'
 import { More, Names, Sessions, Text } from './parts.tsx'
@@ -32,14 +32,14 @@ function Card({ name, links, isLost, trouble, isCordoned, sessions, count, rows 
         </b>
         {isLost ? <Text look="bad" text="lost" /> : <Text look="soft" text={isCordoned ? `cordoned · ${links}` : links} />}
       </h3>
-      {trouble !== null && !isLost && <p class="bad">{reveal(trouble)}</p>}
+      {trouble !== null && !isLost && <p class="bad">{escapeInvisible(trouble)}</p>}
       {sessions !== null && <Sessions {...sessions} />}
       {sessions === null && count === 0 && <p class="soft">answers for no address</p>}
       {Array.from(
         Map.groupBy(rows, ({ from }) => from),
         ([from, group]) => (
           <div key={from ?? ''} class={from === null ? undefined : 'came'}>
-            {from !== null && <p>Came from {reveal(from)}</p>}
+            {from !== null && <p>Came from {escapeInvisible(from)}</p>}
             <ul>
               {group.map((row) => (
                 <Address key={row.address} {...row} />
@@ -69,7 +69,7 @@ function Tiles({ nodes }: { nodes: readonly NodeCard[] }): VNode {
   const maxCount = Math.max(1, ...nodes.map(({ count }) => count))
   const tile = ({ name, isLost, trouble, isCordoned, count }: NodeCard) => {
     const states = [...(isLost ? ['lost'] : [countOf(count, 'address', 'addresses'), trouble]), isCordoned && 'cordoned']
-    const label = reveal(`${name}: ${states.filter(Boolean).join(', ')}`)
+    const label = escapeInvisible(`${name}: ${states.filter(Boolean).join(', ')}`)
     return (
       <a
         key={name}

@@ -1,6 +1,6 @@
 import type { ComponentChildren, VNode } from 'preact'
 import { useLayoutEffect } from 'preact/hooks'
-import { formatTime, reveal } from '../format.ts'
+import { escapeInvisible, formatTime } from '../format.ts'
 import type { Table, Verdict, View } from '../view.ts'
 import { Pools } from './address-map.tsx'
 import { DetailsOfLocation } from './details.tsx'
@@ -30,7 +30,7 @@ export function Page({ view }: { view: View }): VNode {
     <>
       <header>
         <b>Clarion</b>
-        <span class="soft">{reveal(cluster)}</span>
+        <span class="soft">{escapeInvisible(cluster)}</span>
         <Search revision={revision} />
         <span class={isStale ? 'pace bad' : 'pace soft'}>{pace}</span>
         <ManualLink text="Manual" />
@@ -48,7 +48,7 @@ export function Page({ view }: { view: View }): VNode {
               <Moves {...view} />
               {view.limits.map((limit) => (
                 <p key={limit} class="soft">
-                  Note: {reveal(limit)}.
+                  Note: {escapeInvisible(limit)}.
                 </p>
               ))}
             </Section>
@@ -94,7 +94,7 @@ const TableSection = (table: Table): VNode | null =>
   )
 
 function Headline({ level, title, since, more }: Verdict): VNode {
-  const text = reveal(since === undefined ? title : `${title} ${formatTime(since)}`)
+  const text = escapeInvisible(since === undefined ? title : `${title} ${formatTime(since)}`)
   useLayoutEffect(() => {
     document.title = `${TITLE_PREFIXES[level]}${text} · Clarion`
   }, [level, text])
@@ -105,7 +105,7 @@ function Headline({ level, title, since, more }: Verdict): VNode {
       </svg>
       <div>
         <h1>{text}</h1>
-        <p class="soft">{reveal(more)}</p>
+        <p class="soft">{escapeInvisible(more)}</p>
         <p class="spoken" role="status">
           {useThrottled(text, SPEAK_EVERY_MS)}
         </p>
@@ -126,9 +126,9 @@ function Moves({ moves, movesSince }: View): VNode {
               <time class="soft" dateTime={at}>
                 {formatTime(at)}
               </time>
-              <b>{reveal(what)}</b>
+              <b>{escapeInvisible(what)}</b>
               {outage !== null && <b class={isFresh ? undefined : 'soft'}>{outage}</b>}
-              <span>{reveal(to)}</span>
+              <span>{escapeInvisible(to)}</span>
             </a>
           </li>
         ))}

@@ -1,18 +1,18 @@
 /** The components that the main page, the search and the details dialog share. */
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
-import { countOf, formatAge, formatCount, reveal } from '../format.ts'
+import { countOf, escapeInvisible, formatAge, formatCount } from '../format.ts'
 import { writeRoute } from '../route.ts'
 import type { Cell, Need, SessionCount, Table } from '../view.ts'
 import { useAgeMs } from './hooks.ts'
 import { Message } from './manual.tsx'
-import { linkTo, linkToServices, presentRoute } from './navigation.ts'
+import { currentRoute, linkTo, linkToServices } from './navigation.ts'
 
 export function Text({ text, kind, look }: Cell): VNode {
-  if (kind === undefined) return <span class={look}>{reveal(text)}</span>
+  if (kind === undefined) return <span class={look}>{escapeInvisible(text)}</span>
   return (
     <a class={`${kind === 'address' ? 'code' : 'name'} ${look ?? ''}`} href={linkTo(kind, text)}>
-      {reveal(text)}
+      {escapeInvisible(text)}
     </a>
   )
 }
@@ -95,7 +95,7 @@ export function Needs({ needs }: { needs: readonly Need[] }): VNode {
           </p>
           <dl>
             <dt>Why</dt>
-            <dd>{reveal(why)}</dd>
+            <dd>{escapeInvisible(why)}</dd>
             <dt>Fix</dt>
             <dd>
               <Message text={helps} />
@@ -116,7 +116,7 @@ export function Command({ command }: { command: string }): VNode {
     <div class="command">
       <code class="code">
         {command.split(/(?<= )/).map((word, i) => (
-          <span key={i}>{reveal(word)}</span>
+          <span key={i}>{escapeInvisible(word)}</span>
         ))}
       </code>
       <CopyButton text={command} label="Copy" done="Copied" />
@@ -135,17 +135,25 @@ function CopyButton({ text, label, done }: { text: string; label: string; done: 
 
 /** Copies a command that opens the same view. The URL cannot be shared, because it contains a secret and points to localhost. */
 export const ShareButton = (): VNode => (
-  <CopyButton text={`clarion ui --view '${writeRoute(presentRoute())}'`} label="Share" done="Command copied" />
+  <CopyButton text={`clarion ui --view '${writeRoute(currentRoute())}'`} label="Share" done="Command copied" />
 )
 
-/** Shows the first `shown` rows, and collapses the others under a summary that ends with `ofRest`. */
-export const Folded = ({ rows, shown, ofRest }: { rows: readonly VNode[]; shown: number; ofRest: string }): VNode => (
+/** Shows the first `shown` rows, and collapses the others under a summary that ends with `summarySuffix`. */
+export const Folded = ({
+  rows,
+  shown,
+  summarySuffix,
+}: {
+  rows: readonly VNode[]
+  shown: number
+  summarySuffix: string
+}): VNode => (
   <>
     <ul class="rows">{rows.slice(0, shown)}</ul>
     {rows.length > shown && (
       <details>
         <summary>
-          {formatCount(rows.length - shown)} more, {ofRest}
+          {formatCount(rows.length - shown)} more, {summarySuffix}
         </summary>
         <ul class="rows">{rows.slice(shown)}</ul>
       </details>

@@ -1,16 +1,16 @@
 /** The table of all Services. The server filters, sorts and pages it, so the page holds only the rows that it shows. */
 import type { VNode } from 'preact'
 import { useEffect, useRef } from 'preact/hooks'
-import { countOf, formatCount, reveal } from '../format.ts'
+import { countOf, escapeInvisible, formatCount } from '../format.ts'
 import { isFiltered, NO_FILTER, type Route, writeRoute } from '../route.ts'
 import { type Choice, PAGE_ROWS, SERVICE_COLUMNS, type ServiceColumn, type ServiceTable } from '../view.ts'
 import { useFetched } from './hooks.ts'
-import { changeRoute, presentRoute } from './navigation.ts'
+import { changeRoute, currentRoute } from './navigation.ts'
 import { Pager } from './pager.tsx'
 import { Rows, ShareButton } from './parts.tsx'
 
 export function Services({ revision }: { revision: number }): VNode {
-  const route = presentRoute()
+  const route = currentRoute()
   const query = writeRoute({ ...route, subject: undefined })
   const table = useFetched<ServiceTable>(`services?${query}`, revision)
   const container = useRef<HTMLDivElement>(null)
@@ -32,8 +32,8 @@ export function Services({ revision }: { revision: number }): VNode {
       </div>
       {isFiltered(route) && (
         <p class="soft">
-          {route.text !== '' && `Name or IP: ${reveal(route.text)}. `}
-          {route.port !== '' && `Port: ${reveal(route.port)}. `}
+          {route.text !== '' && `Name or IP: ${escapeInvisible(route.text)}. `}
+          {route.port !== '' && `Port: ${escapeInvisible(route.port)}. `}
           The filters leave {formatCount(table.count)} of {countOf(table.all, 'Service')}.{' '}
           <button type="button" onClick={() => changeRoute({ ...NO_FILTER, page: 1 })}>
             Show all
@@ -69,7 +69,7 @@ function FilterMenu({ name, label, route, choices }: FilterMenuProps): VNode {
       <option value="">All {label.toLowerCase()}s</option>
       {(isListed ? choices : [{ value: selected, count: 0 }, ...choices]).map(({ value, count }) => (
         <option key={value} value={value}>
-          {reveal(value)} ({formatCount(count)})
+          {escapeInvisible(value)} ({formatCount(count)})
         </option>
       ))}
     </select>

@@ -61,7 +61,7 @@ export type WhyNot =
   | 'ConfigurationFault' // the controller would refuse the result
 
 /** Describes one pool and how it is announced. It becomes an IPAddressPool with its advertisements. */
-export interface Wish {
+export interface PoolDraft {
   readonly name: string
   readonly addresses: readonly string[]
   readonly autoAssign: boolean
@@ -81,9 +81,9 @@ export interface Draft extends Pick<Converted, 'kind' | 'spec'> {
 }
 
 export type Refused = Omit<ConversionRefusal, 'object'>
-export type PoolRead = Wish | Refused
+export type PoolOrRefusal = PoolDraft | Refused
 /** One item of a reader's result: a pool, another object, a refusal or a note. */
-export type Read = PoolRead | Draft | { readonly note: string }
+export type ReaderResult = PoolOrRefusal | Draft | { readonly note: string }
 
 /** Returns all objects of a kind that are among the files. */
 export type ObjectsOfKind = (kind: string) => readonly unknown[]
@@ -103,9 +103,9 @@ export const seconds = z.coerce
   .transform((n) => `${n}s`)
   .optional()
 
-export const DISABLED = 'an IPAddressPool cannot be disabled, so it still assigns IPs on request'
+export const DISABLED_POOL_MESSAGE = 'an IPAddressPool cannot be disabled, so it still assigns IPs on request'
 
-export const LISTENS: Refused = {
+export const LISTENING_PORT_REFUSAL: Refused = {
   why: 'ListeningPort',
   message: 'speakers listen on no port: the router must accept their connections',
 }
@@ -120,13 +120,18 @@ const USUAL_RESTART_SECONDS = 120
  * Returns a note that lists those of the `fields` that are set. Use it for settings that have no equivalent, and do not affect
  * which Service gets which IP.
  */
-export function noteLeftOut(object: string, fields: Spec): readonly Read[] {
+export function noteLeftOut(object: string, fields: Spec): readonly ReaderResult[] {
   const names = Object.keys(fields).filter((name) => [fields[name]].flat().some(Boolean))
   return names.length === 0 ? [] : [{ note: `${object}: these settings are left out: ${names.join(', ')}` }]
 }
 
 /** Drafts a BGPPeer. Its password is never printed: the peer names a Secret, and a note asks the operator to create that. */
-export function draftPeer(name: string, spec: Spec, secret: string | undefined, restartSeconds?: number): readonly Read[] {
+export function draftPeer(
+  name: string,
+  spec: Spec,
+  secret: string | undefined,
+  restartSeconds?: number,
+): readonly ReaderResult[] {
   const hasOwnTime = Boolean(spec.enableGracefulRestart && restartSeconds) && restartSeconds !== USUAL_RESTART_SECONDS
   const peer: Draft = {
     kind: 'BGPPeer',
@@ -153,7 +158,11 @@ export const refuseIf = (applies: boolean | undefined, why: WhyNot, message: str
  * Parses an object that defines pools, and converts it with `convert`. Unknown fields are dropped and reported. Such a field may
  * be a restriction, so the pools then assign IPs only on request.
  */
-export function readPools<T>(schema: z.ZodType<T>, object: unknown, convert: (data: T) => readonly Read[]): readonly Read[] {
+export function readPools<T>(
+  schema: z.ZodType<T>,
+  object: unknown,
+  convert: (data: T) => readonly ReaderResult[],
+): readonly ReaderResult[] {
   const firstTry = schema.safeParse(object)
   if (firstTry.success) return convert(firstTry.data)
   const stripped = structuredClone(object)
@@ -178,7 +187,7 @@ export function readPools<T>(schema: z.ZodType<T>, object: unknown, convert: (da
 }
 
 /** Warns that the converted pool is stricter. OpenELB and PureLB let any namespace request a pool that is bound to others. */
-export const noteRestriction = (pool: string): Read => ({
+export const noteRestriction = (pool: string): ReaderResult => ({
   note: `pool ${pool} now refuses the Services of other namespaces, even if they request it: check them with clarion plan -f`,
 })
 

@@ -3,7 +3,7 @@ import { readConfig } from '@clarion/core'
 import { type FoundObjects, factsOf } from '@clarion/folder'
 import { isPlainObject, textAt, unknownIn } from '@clarion/kinds'
 import { stringify } from 'yaml'
-import type { Conversion, ConversionRefusal, Converted, Draft, ObjectsOfKind, Read, Wish } from './conversion.ts'
+import type { Conversion, ConversionRefusal, Converted, Draft, ObjectsOfKind, PoolDraft, ReaderResult } from './conversion.ts'
 import { readCiliumPolicy, readCiliumPool } from './read-cilium.ts'
 import { readCiliumAdvertisement, readCiliumPeerConfig, readCiliumPeers } from './read-cilium-bgp.ts'
 import { readKubeVip, readKubeVipPod } from './read-kube-vip.ts'
@@ -12,7 +12,7 @@ import { readBgpConf, readBgpPeer, readEip } from './read-openelb.ts'
 import { readServiceGroup } from './read-purelb.ts'
 
 /** A reader returns undefined for an unrelated object. */
-type Reader = (object: unknown, objectsOfKind: ObjectsOfKind) => Read | readonly Read[] | undefined
+type Reader = (object: unknown, objectsOfKind: ObjectsOfKind) => ReaderResult | readonly ReaderResult[] | undefined
 
 const CILIUM = ['cilium.io/v2', 'cilium.io/v2alpha1']
 const OPENELB = ['network.kubesphere.io/v1alpha2']
@@ -65,7 +65,7 @@ export function convert({ objects, unread }: Pick<FoundObjects, 'objects' | 'unr
 
 const idOf = ({ kind, name }: Draft): string => `${kind}/${name}`
 
-function readObject(value: unknown, objectsOfKind: ObjectsOfKind): readonly Read[] {
+function readObject(value: unknown, objectsOfKind: ObjectsOfKind): readonly ReaderResult[] {
   const [apiVersion = '', kind = ''] = [textAt(value, 'apiVersion'), textAt(value, 'kind')]
   const [, , reader] = READERS.find(([readerKind, versions]) => readerKind === kind && versions.includes(apiVersion)) ?? []
   const items = reader?.(value, objectsOfKind)
@@ -75,7 +75,7 @@ function readObject(value: unknown, objectsOfKind: ObjectsOfKind): readonly Read
 }
 
 /** Services are not converted. This only reports their settings for the former load balancer that Clarion does not follow. */
-function readService(service: unknown): readonly Read[] {
+function readService(service: unknown): readonly ReaderResult[] {
   const notes = isPlainObject(service) ? unknownIn(service).map((note) => ({ note })) : []
   if (textAt(service, 'spec', 'loadBalancerIP') !== '0.0.0.0') return notes
   const message = 'spec.loadBalancerIP 0.0.0.0 asks for DHCP, and Clarion assigns only addresses of pools'
@@ -98,7 +98,7 @@ function draftPool({
   interfaces,
   serviceAllocation,
   routes,
-}: Wish): readonly Draft[] {
+}: PoolDraft): readonly Draft[] {
   const spec = {
     addresses,
     autoAssign: autoAssign ? undefined : false,

@@ -6,18 +6,18 @@ import { matches, parseSelector } from '@clarion/core'
 import * as z from 'zod'
 import {
   draftPeer,
-  LISTENS,
+  LISTENING_PORT_REFUSAL,
   labelSelector,
   named,
   noteLeftOut,
   type ObjectsOfKind,
-  type Read,
+  type ReaderResult,
   type Refused,
   seconds,
   toObjectName,
   unreadable,
 } from './conversion.ts'
-import { MADE_UP } from './read-cilium.ts'
+import { VIRTUAL_LABEL_PREFIX } from './read-cilium.ts'
 
 const BGP_PORT = 179
 
@@ -92,17 +92,17 @@ function sessionsOf(
   )
 }
 
-export function readCiliumPeers(object: unknown, objectsOfKind: ObjectsOfKind): readonly Read[] {
+export function readCiliumPeers(object: unknown, objectsOfKind: ObjectsOfKind): readonly ReaderResult[] {
   const { data, error } = clusterConfig.safeParse(object)
   if (error) return [unreadable(error)]
   const { nodeSelector, bgpInstances } = data.spec
   const peers = sessionsOf(data, objectsOfKind).flatMap((session) =>
     'why' in session ? session : draftSession(session, nodeSelector),
   )
-  return [...peers, ...(bgpInstances.some(({ localPort }) => localPort) ? [LISTENS] : [])]
+  return [...peers, ...(bgpInstances.some(({ localPort }) => localPort) ? [LISTENING_PORT_REFUSAL] : [])]
 }
 
-function draftSession({ name, settings, ...endpoints }: Session, nodeSelector: object | undefined): readonly Read[] {
+function draftSession({ name, settings, ...endpoints }: Session, nodeSelector: object | undefined): readonly ReaderResult[] {
   const { transport, timers, gracefulRestart, ebgpMultihop, families, authSecretRef } = settings
   const otherFamily = endpoints.peerAddress.includes(':') ? 'ipv4' : 'ipv6'
   const spec = {
@@ -137,7 +137,7 @@ export function readCiliumPeerConfig(object: unknown): readonly Refused[] {
   return selectors.size > 1 ? [{ why: 'FieldWithoutEquivalent', message }] : []
 }
 
-export function readCiliumAdvertisement(object: unknown, objectsOfKind: ObjectsOfKind): readonly Read[] {
+export function readCiliumAdvertisement(object: unknown, objectsOfKind: ObjectsOfKind): readonly ReaderResult[] {
   const { data, error } = advertisement.safeParse(object)
   if (error) return [unreadable(error)]
   const { name, labels } = data.metadata
@@ -148,7 +148,7 @@ export function readCiliumAdvertisement(object: unknown, objectsOfKind: ObjectsO
   // A BGPAdvertisement that names no peer would be for all of them.
   if (peers.length === 0) return [{ why: 'ReferenceMissing', message: 'no converted peer selects it' }]
   return data.spec.advertisements.flatMap((advertisement, i) =>
-    (advertisement.service?.addresses ?? [advertisement.advertisementType]).map((type): Read => {
+    (advertisement.service?.addresses ?? [advertisement.advertisementType]).map((type): ReaderResult => {
       if (type === 'LoadBalancerIP') return draftAdvertisement(advertisement, i === 0 ? name : `${name}-${i + 1}`, peers)
       return { why: 'OtherRoutes', message: `${type}: Clarion announces only the addresses of load balancers` }
     }),
@@ -162,11 +162,18 @@ function selectsAdvertisement({ settings }: Session, labels: Readonly<Record<str
   })
 }
 
-function draftAdvertisement({ service, selector, attributes }: AdvertisementEntry, name: string, peers: readonly string[]): Read {
+function draftAdvertisement(
+  { service, selector, attributes }: AdvertisementEntry,
+  name: string,
+  peers: readonly string[],
+): ReaderResult {
   if (selector === undefined) return { why: 'NoAddresses', message: 'without a selector it selects no Service' }
   const keys = [...Object.keys(selector.matchLabels ?? {}), ...(selector.matchExpressions ?? []).map(({ key }) => key)]
-  if (keys.some((key) => key.startsWith(MADE_UP)))
-    return { why: 'PinnedOtherwise', message: `a BGPAdvertisement selects Services by their labels, not by ${MADE_UP}*` }
+  if (keys.some((key) => key.startsWith(VIRTUAL_LABEL_PREFIX)))
+    return {
+      why: 'PinnedOtherwise',
+      message: `a BGPAdvertisement selects Services by their labels, not by ${VIRTUAL_LABEL_PREFIX}*`,
+    }
   const { communities, localPreference } = attributes ?? {}
   const spec = {
     peers,

@@ -1,14 +1,14 @@
 /** Cilium's CiliumLoadBalancerIPPool and CiliumL2AnnouncementPolicy, cilium.io/v2 and v2alpha1. */
 import * as z from 'zod'
 import {
-  DISABLED,
+  DISABLED_POOL_MESSAGE,
   labelSelector,
   type ObjectsOfKind,
-  type Read,
+  type PoolDraft,
+  type ReaderResult,
   readPools,
   refuseIf,
   unreadable,
-  type Wish,
   withoutEnds,
 } from './conversion.ts'
 
@@ -28,12 +28,12 @@ const pool = z.object({
 /** Cilium's selectors can match a Service's namespace by this virtual label, which is not stored on the Service. */
 const NAMESPACE_LABEL = 'io.kubernetes.service.namespace'
 /** The prefix of all labels that exist only for Cilium's selectors. */
-export const MADE_UP = 'io.kubernetes.service.'
+export const VIRTUAL_LABEL_PREFIX = 'io.kubernetes.service.'
 
-export const readCiliumPool = (object: unknown, objectsOfKind: ObjectsOfKind): readonly Read[] =>
+export const readCiliumPool = (object: unknown, objectsOfKind: ObjectsOfKind): readonly ReaderResult[] =>
   readPools(pool, object, (data) => convertPool(data, objectsOfKind))
 
-function convertPool({ metadata, spec }: z.output<typeof pool>, objectsOfKind: ObjectsOfKind): readonly Read[] {
+function convertPool({ metadata, spec }: z.output<typeof pool>, objectsOfKind: ObjectsOfKind): readonly ReaderResult[] {
   const addresses = [...spec.blocks, ...spec.cidrs].map((block) => rangeOf(block, spec.allowFirstLastIPs === 'Yes'))
   if (addresses.length === 0) return [{ why: 'NoAddresses', message: 'it has no blocks' }]
   const selector = spec.serviceSelector
@@ -49,7 +49,7 @@ function convertPool({ metadata, spec }: z.output<typeof pool>, objectsOfKind: O
       serviceAllocation: selector && allocationOf(selector, virtualLabels),
       ...(isAdvertised && { routes: [] }),
     },
-    ...refuseIf(spec.disabled, 'PoolDisabled', DISABLED),
+    ...refuseIf(spec.disabled, 'PoolDisabled', DISABLED_POOL_MESSAGE),
     ...refuseIf(
       virtualLabels.length > 0,
       'PinnedOtherwise',
@@ -61,7 +61,7 @@ function convertPool({ metadata, spec }: z.output<typeof pool>, objectsOfKind: O
 type Selector = z.output<typeof labelSelector>
 
 const listVirtualLabels = ({ matchLabels = {}, matchExpressions = [] }: Selector): readonly string[] =>
-  [...Object.keys(matchLabels), ...matchExpressions.map(({ key }) => key)].filter((key) => key.startsWith(MADE_UP))
+  [...Object.keys(matchLabels), ...matchExpressions.map(({ key }) => key)].filter((key) => key.startsWith(VIRTUAL_LABEL_PREFIX))
 
 function rangeOf({ cidr, start = '', stop = start }: z.output<typeof block>, includesEnds: boolean): string {
   if (cidr === undefined) return `${start}-${stop}`
@@ -75,7 +75,7 @@ function rangeOf({ cidr, start = '', stop = start }: z.output<typeof block>, inc
 function allocationOf(
   { matchLabels = {}, matchExpressions = [] }: Selector,
   virtualLabels: readonly string[],
-): Wish['serviceAllocation'] {
+): PoolDraft['serviceAllocation'] {
   const { [NAMESPACE_LABEL]: namespace, ...labels } = matchLabels
   const expressions = [
     ...matchExpressions.filter(({ key }) => key !== NAMESPACE_LABEL),
@@ -108,12 +108,12 @@ const policy = z.object({
     .prefault({}),
 })
 
-export function readCiliumPolicy(object: unknown): Read | readonly Read[] {
+export function readCiliumPolicy(object: unknown): ReaderResult | readonly ReaderResult[] {
   const result = policy.safeParse(object)
   if (!result.success) return unreadable(result.error)
   const { name } = result.data.metadata
   const { serviceSelector, nodeSelector, interfaces: patterns, loadBalancerIPs, externalIPs } = result.data.spec
-  const refuse = (message: string): Read => ({ why: 'FieldWithoutEquivalent', message })
+  const refuse = (message: string): ReaderResult => ({ why: 'FieldWithoutEquivalent', message })
   const externalIpsAdvice = 'Clarion announces no spec.externalIPs: request these addresses with metallb.io/loadBalancerIPs'
   if (!loadBalancerIPs) return refuse(`spec.loadBalancerIPs is not true, and ${externalIpsAdvice}`)
   const wildcardPattern = patterns.find((pattern) => namesIn(pattern) === undefined)
@@ -122,7 +122,7 @@ export function readCiliumPolicy(object: unknown): Read | readonly Read[] {
       `spec.interfaces: an L2Advertisement lists names, so replace the pattern ${wildcardPattern} with the names that it matches`,
     )
   if (listVirtualLabels(serviceSelector ?? {}).length > 0)
-    return refuse(`spec.serviceSelector: an L2Advertisement selects Services by their labels, not by ${MADE_UP}*`)
+    return refuse(`spec.serviceSelector: an L2Advertisement selects Services by their labels, not by ${VIRTUAL_LABEL_PREFIX}*`)
   const spec = {
     interfaces: patterns.length === 0 ? undefined : patterns.flatMap((pattern) => namesIn(pattern) ?? []),
     nodeSelectors: nodeSelector ? [nodeSelector] : undefined,

@@ -3,7 +3,7 @@
  * namespace. The pool `global` serves all other namespaces.
  */
 import * as z from 'zod'
-import { noteLeftOut, type PoolRead, type Read, type Refused, refuseIf, withoutEnds } from './conversion.ts'
+import { noteLeftOut, type PoolOrRefusal, type ReaderResult, type Refused, refuseIf, withoutEnds } from './conversion.ts'
 
 const configMap = z.object({
   metadata: z.object({ name: z.string() }),
@@ -21,7 +21,7 @@ const KNOWN_KEY = /^(cidr|range|interface|allow-share)-|^(search-order|skip-end-
 const DHCP_PLACEHOLDERS = ['0.0.0.0/32', '::/128']
 
 /** Returns undefined if the ConfigMap is not kube-vip's. Its name is configurable, so a global pool identifies it too. */
-export function readKubeVip(object: unknown): readonly Read[] | undefined {
+export function readKubeVip(object: unknown): readonly ReaderResult[] | undefined {
   const { data: parsed } = configMap.safeParse(object)
   if (parsed === undefined) return undefined
   const { metadata, data } = parsed
@@ -38,7 +38,7 @@ export function readKubeVip(object: unknown): readonly Read[] | undefined {
       return type === undefined || namespace === undefined ? [] : poolOf(key, type, namespace, data)
     }),
     ...(data['search-order'] === 'desc' ? [{ note: 'search-order: Clarion assigns the lowest free address first' }] : []),
-    ...sharingKeys.map((key): PoolRead => {
+    ...sharingKeys.map((key): PoolOrRefusal => {
       return {
         why: 'SharingByKey',
         message: `${key}: Services share an address if they have the same metallb.io/allow-shared-ip`,
@@ -52,7 +52,7 @@ function poolOf(
   type: string,
   namespace: string,
   data: Readonly<Record<string, string>>,
-): PoolRead | readonly PoolRead[] {
+): PoolOrRefusal | readonly PoolOrRefusal[] {
   const text = data[key] ?? ''
   const overridingKey =
     type === 'range' ? [`cidr-${namespace}`, 'cidr-global'].find((cidrKey) => data[cidrKey] !== undefined) : undefined

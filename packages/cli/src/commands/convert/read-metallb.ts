@@ -4,7 +4,7 @@ import * as z from 'zod'
 import {
   draftPeer,
   labelSelector,
-  type Read,
+  type ReaderResult,
   type Refused,
   readPools,
   type Spec,
@@ -37,7 +37,7 @@ const addressPool = z.object({
   }),
 })
 
-export const readAddressPool = (object: unknown): readonly Read[] =>
+export const readAddressPool = (object: unknown): readonly ReaderResult[] =>
   readPools(addressPool, object, ({ metadata, spec }) => poolOf({ name: metadata.name, ...spec }))
 
 const configMap = z.object({ data: z.record(z.string(), z.string()).default({}) })
@@ -110,7 +110,7 @@ function renameFields(fields: Spec): Spec {
 }
 
 /** Converts MetalLB's legacy ConfigMap. Returns undefined for any other ConfigMap. */
-export function readConfigMap(object: unknown): readonly Read[] | undefined {
+export function readConfigMap(object: unknown): readonly ReaderResult[] | undefined {
   const yaml = configMap.safeParse(object).data?.data.config
   if (yaml === undefined || !/^\s*["']?address-pools["']?\s*:/m.test(yaml)) return undefined
   const { data, error } = config.safeParse(tryParseYaml(yaml))
@@ -124,7 +124,7 @@ export function readConfigMap(object: unknown): readonly Read[] | undefined {
   ]
 }
 
-function readPool(value: unknown, index: number): readonly Read[] {
+function readPool(value: unknown, index: number): readonly ReaderResult[] {
   const items = readPools(pool, value, (addressPool) =>
     poolOf({
       ...addressPool,
@@ -136,7 +136,7 @@ function readPool(value: unknown, index: number): readonly Read[] {
   return items.map((item) => ('why' in item ? withLocation(item, `address-pools.${index}`) : item))
 }
 
-function readBfdProfile(value: unknown, index: number): Read {
+function readBfdProfile(value: unknown, index: number): ReaderResult {
   const { data, error } = bfdProfile.safeParse(value)
   if (error) return withLocation(unreadable(error), `bfd-profiles.${index}`)
   const { name, ...spec } = data
@@ -146,12 +146,12 @@ function readBfdProfile(value: unknown, index: number): Read {
 const withLocation = ({ why, message }: Refused, place: string): Refused => ({ why, message: `${place}: ${message}` })
 
 /** The values of MetalLB's chart up to 0.12 have the ConfigMap's text as `configInline`. */
-export function readInlineConfig(values: unknown): readonly Read[] | undefined {
+export function readInlineConfig(values: unknown): readonly ReaderResult[] | undefined {
   const inline = z.object({ configInline: z.unknown() }).safeParse(values).data?.configInline
   return inline ? readConfigMap({ data: { config: typeof inline === 'string' ? inline : stringify(inline) } }) : undefined
 }
 
-function readPeer(value: unknown, name: string): readonly Read[] {
+function readPeer(value: unknown, name: string): readonly ReaderResult[] {
   const { data, error } = peer.safeParse(value)
   if (error) return [withLocation(unreadable(error), name)]
   const { password, ...spec } = data
@@ -182,7 +182,7 @@ function poolOf({
   autoAssign,
   avoidBuggyIPs = false,
   bgpAdvertisements,
-}: OldPool): readonly Read[] {
+}: OldPool): readonly ReaderResult[] {
   if (protocol !== 'layer2' && protocol !== 'bgp')
     return [{ why: 'Unreadable', message: `pool ${originalName} has protocol ${protocol}, which is neither layer2 nor bgp` }]
   const name = toObjectName(originalName)

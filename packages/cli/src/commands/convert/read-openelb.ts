@@ -6,15 +6,15 @@ import { BITS, familyOf, parseIp } from '@clarion/inet'
 import { at } from '@clarion/kinds'
 import * as z from 'zod'
 import {
-  DISABLED,
+  DISABLED_POOL_MESSAGE,
   draftPeer,
-  LISTENS,
+  LISTENING_PORT_REFUSAL,
   labelSelector,
   named,
   noteLeftOut,
   noteRestriction,
   type ObjectsOfKind,
-  type Read,
+  type ReaderResult,
   type Refused,
   readPools,
   refuseIf,
@@ -40,10 +40,10 @@ const eip = z.object({
 
 type Eip = z.output<typeof eip>
 
-export const readEip = (object: unknown, objectsOfKind: ObjectsOfKind): readonly Read[] =>
+export const readEip = (object: unknown, objectsOfKind: ObjectsOfKind): readonly ReaderResult[] =>
   readPools(eip, object, (data) => convertEip(data, objectsOfKind))
 
-function convertEip({ metadata: { name, annotations }, spec }: Eip, objectsOfKind: ObjectsOfKind): readonly Read[] {
+function convertEip({ metadata: { name, annotations }, spec }: Eip, objectsOfKind: ObjectsOfKind): readonly ReaderResult[] {
   const { protocol, priority, namespaces, namespaceSelector: matchLabels } = spec
   const isOnLan = protocol === 'layer2' || protocol === 'vip'
   // `can_reach:IP` chooses the interface by a route instead of by its name.
@@ -74,7 +74,7 @@ function convertEip({ metadata: { name, annotations }, spec }: Eip, objectsOfKin
       'InterfaceByReach',
       `${spec.interface} is left out, so the pool is announced on all interfaces`,
     ),
-    ...refuseIf(spec.disable, 'PoolDisabled', DISABLED),
+    ...refuseIf(spec.disable, 'PoolDisabled', DISABLED_POOL_MESSAGE),
     ...refuseIf(spec.usingKnownIPs, 'KnownIPs', 'usingKnownIPs is left out'),
   ]
 }
@@ -135,7 +135,7 @@ const bgpPeer = z.object({
 /**
  * Only reports the settings of a BgpConf that are lost. `readBgpPeer` copies its AS number and graceful restart into each peer.
  */
-export function readBgpConf(object: unknown): readonly Read[] {
+export function readBgpConf(object: unknown): readonly ReaderResult[] {
   const { data, error } = bgpConf.safeParse(object)
   if (error) return [unreadable(error)]
   const policy: Refused = {
@@ -145,12 +145,12 @@ export function readBgpConf(object: unknown): readonly Read[] {
   const { routerId, listenAddresses, families, useMultiplePaths } = data.spec
   return [
     ...noteLeftOut('BgpConf/default', { routerId, listenAddresses, families, useMultiplePaths }),
-    ...(data.spec.listenPort > 0 ? [LISTENS] : []),
+    ...(data.spec.listenPort > 0 ? [LISTENING_PORT_REFUSAL] : []),
     ...(data.spec.policy ? [policy] : []),
   ]
 }
 
-export function readBgpPeer(object: unknown, objectsOfKind: ObjectsOfKind): Read | readonly Read[] {
+export function readBgpPeer(object: unknown, objectsOfKind: ObjectsOfKind): ReaderResult | readonly ReaderResult[] {
   const { data, error } = bgpPeer.safeParse(object)
   if (error) return unreadable(error)
   const [localConf] = objectsOfKind('BgpConf').flatMap((object) => bgpConf.safeParse(object).data?.spec ?? [])
@@ -190,6 +190,6 @@ export function readBgpPeer(object: unknown, objectsOfKind: ObjectsOfKind): Read
       mpGracefulRestart: afiSafis.map((afiSafi) => afiSafi.mpGracefulRestart),
     }),
     { note: `the router of BGPPeer/${name} must accept a session from each selected node, which has its own router ID` },
-    ...(transport?.passiveMode ? [LISTENS] : []),
+    ...(transport?.passiveMode ? [LISTENING_PORT_REFUSAL] : []),
   ]
 }

@@ -10,10 +10,10 @@ import {
   noteLeftOut,
   noteRestriction,
   type ObjectsOfKind,
-  type Read,
+  type PoolDraft,
+  type ReaderResult,
   readPools,
   refuseIf,
-  type Wish,
 } from './conversion.ts'
 
 /** The group for Services that name none. */
@@ -68,10 +68,10 @@ const node = z.object({ status: z.object({ addresses: z.array(z.object({ address
 
 type ServiceGroup = z.output<typeof serviceGroup>
 
-export const readServiceGroup = (object: unknown, objectsOfKind: ObjectsOfKind): readonly Read[] =>
+export const readServiceGroup = (object: unknown, objectsOfKind: ObjectsOfKind): readonly ReaderResult[] =>
   readPools(serviceGroup, object, (group) => convertGroup(group, objectsOfKind))
 
-function convertGroup(group: ServiceGroup, objectsOfKind: ObjectsOfKind): readonly Read[] {
+function convertGroup(group: ServiceGroup, objectsOfKind: ObjectsOfKind): readonly ReaderResult[] {
   const { name } = group.metadata
   const { local, remote, netbox, external, namespaces, enforceNamespaces } = group.spec
   const { all: groupRanges = [], multiPool, balancePools } = remote ?? local ?? {}
@@ -123,11 +123,11 @@ function listDefaultNamespaces({ spec }: ServiceGroup, objectsOfKind: ObjectsOfK
  * Chooses between layer 2 and BGP for the pool. For a v1 group without Nodes to compare, it guesses BGP if an aggregation is set.
  */
 function announcePool(
-  draft: Wish,
+  draft: PoolDraft,
   groupRanges: readonly Range[],
   { apiVersion, spec: { remote } }: ServiceGroup,
   objectsOfKind: ObjectsOfKind,
-): readonly Read[] {
+): readonly ReaderResult[] {
   const { name } = draft
   const isRemote = apiVersion === 'purelb.io/v1' ? isApartFromNodes(groupRanges, objectsOfKind('Node')) : remote !== undefined
   const isRouted = isRemote ?? groupRanges.some(({ aggregation }) => aggregation !== '')

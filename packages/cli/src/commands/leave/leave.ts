@@ -27,7 +27,7 @@ export interface LeaveReport {
 export async function leaveCluster(connection: ClusterConnection, options: LeaveOptions): Promise<LeaveReport> {
   const { client, facts, namespace } = connection
   if (client === undefined) throw new CommandRefused('In a folder, delete .clarion instead.')
-  const { lbClass, others: otherControllers } = await chooseInstallation(client, connection, options)
+  const { lbClass, otherControllers } = await chooseInstallation(client, connection, options)
   const { services, claims: candidateClaims } = leftBehind(facts, lbClass)
   // A claim in cooldown or from a backup has no Service that shows its class. It is deleted only if no other installation exists.
   const keys = new Set(services.map(({ key }) => key))
@@ -55,7 +55,7 @@ async function chooseInstallation(
   client: ApiClient,
   { facts, installation }: ClusterConnection,
   { namespace, force, ...options }: LeaveOptions,
-): Promise<{ readonly lbClass: string | undefined; readonly others: readonly Controller[] }> {
+): Promise<{ readonly lbClass: string | undefined; readonly otherControllers: readonly Controller[] }> {
   const leases = await listLeases(client, force)
   const services = [...facts.services.values()]
   // After an uninstall no pod shows the class. But if the namespace has a single Lease, its name matches the class of its
@@ -85,7 +85,7 @@ async function chooseInstallation(
   const withCondition = services.filter((service) => service.assignedCondition ?? service.announcedCondition)
   const abandonedClasses = new Set(withCondition.map((service) => service.loadBalancerClass ?? '').filter(hasNoController))
   if (isClassKnown || serviceOfLease || abandonedClasses.size === 0 || abandonedClasses.has(''))
-    return { lbClass, others: otherControllers }
+    return { lbClass, otherControllers }
   const choices = Array.from(abandonedClasses, (name) => toCommand(option('lb-class', name))).join(' or ')
   throw new CommandRefused(
     `Nothing in the namespace ${namespace} tells the class to clean. Add ${choices}, or --lb-class= for no class.`,

@@ -6,7 +6,7 @@ import type { Reason } from '@clarion/diagnosis'
 import { BITS, type Cidr, cidrContains, cidrOf, type Ip } from '@clarion/inet'
 import { BGP_KINDS } from '@clarion/kinds'
 import type { ComparisonOptions } from './comparison-options.ts'
-import { type Announced, electorOn, type InForce } from './elector.ts'
+import { type Announced, type ConfigInForce, electorOn } from './elector.ts'
 
 /** A Service's announcement before and after the change. A side is undefined if it lacks the Service or a valid configuration. */
 export type AnnouncedPair = readonly [was: Announced | undefined, will: Announced | undefined]
@@ -42,7 +42,11 @@ export function compareAnnouncements(
 }
 
 /** Returns the configuration that the speakers would use. If the BGP objects are invalid, the BGP part comes from `lastValid`. */
-function readInForce(facts: ClusterFacts, options: ComparisonOptions, lastValid: () => InForce | undefined): InForce | undefined {
+function readInForce(
+  facts: ClusterFacts,
+  options: ComparisonOptions,
+  lastValid: () => ConfigInForce | undefined,
+): ConfigInForce | undefined {
   const result = readConfig(facts.config, { nodes: facts.nodes })
   if ('faults' in result) return undefined
   if (options.isBgpOff) return { config: { ...result.config, bgp: NO_BGP }, knowsPeers: true }
@@ -58,7 +62,7 @@ function readInForce(facts: ClusterFacts, options: ComparisonOptions, lastValid:
  * Approximates the configuration when the BGP objects are unreadable or invalid. It keeps only which pools and Services the
  * BGPAdvertisements cover.
  */
-function readWithoutPeers(objects: ConfigObjects): InForce | undefined {
+function readWithoutPeers(objects: ConfigObjects): ConfigInForce | undefined {
   const neutralFields = { peers: [], communities: [], localPref: 0, aggregationLength: BITS.ipv4, aggregationLengthV6: BITS.ipv6 }
   const advertisements = (objects.bgp?.advertisements ?? []).map(({ name, labels, spec }) => ({
     name,

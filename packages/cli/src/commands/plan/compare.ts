@@ -111,7 +111,7 @@ function compareServices(before: ClusterFacts | undefined, after: ClusterFacts, 
     const wasOurs = was !== undefined && isOurs(was, lbClass) && was.ips.length > 0
     if (decision === undefined || (decision.decision === 'NotOurs' && !wasOurs)) continue
     const isRequested = decision.decision === 'Cleared' || asksToMove(was, service, ending.index)
-    const traits = { isNew: was === undefined, isWidened: widenings.has(key), isWished: isRequested }
+    const traits = { isNew: was === undefined, isWidened: widenings.has(key), isRequested }
     const change = changeOf(service, decision, announcements.get(key) ?? [undefined, undefined], traits, context)
     if (change === undefined) unchanged++
     else changes.push(change)
@@ -191,7 +191,7 @@ function changeOf(
   service: ServiceView,
   decision: Decision,
   [was, will]: AnnouncedPair,
-  { isNew, isWidened, isWished: isRequested }: Pick<ChangeFacts, 'isNew' | 'isWidened'> & { readonly isWished: boolean },
+  { isNew, isWidened, isRequested }: Pick<ChangeFacts, 'isNew' | 'isWidened'> & { readonly isRequested: boolean },
   context: ReasonContext,
 ): ServiceChange | undefined {
   const [from, to] = [[...service.ips], [...addressesOf(decision)]]

@@ -16,7 +16,7 @@ import {
   unanswered,
 } from '@clarion/core'
 import { type Reason, rank } from '@clarion/diagnosis'
-import { asIfServed } from './overlay.ts'
+import { withAssumedEndpoints } from './overlay.ts'
 
 export interface Announced {
   /** The node that answers on the LAN, or null if there is none or it is unknown. */
@@ -35,7 +35,7 @@ export interface ElectorOptions {
 }
 
 /** The configuration that the speakers use. Unless `knowsPeers`, each BGPAdvertisement is assumed to reach a peer. */
-export interface InForce {
+export interface ConfigInForce {
   readonly config: Configuration
   readonly knowsPeers: boolean
 }
@@ -44,8 +44,8 @@ export type Elector = (key: ServiceKey) => Announced
 
 type Facts = Parameters<typeof announce>[0]
 
-export function electorOn(cluster: ClusterFacts, { config, knowsPeers }: InForce, options: ElectorOptions): Elector {
-  const facts = { ...options, services: cluster.services, nodes: cluster.nodes, endpoints: asIfServed(cluster), config }
+export function electorOn(cluster: ClusterFacts, { config, knowsPeers }: ConfigInForce, options: ElectorOptions): Elector {
+  const facts = { ...options, services: cluster.services, nodes: cluster.nodes, endpoints: withAssumedEndpoints(cluster), config }
   const speakerNodes = new Set([...cluster.speakers.values()].map(({ node }) => node))
   const health = believedHealth(cluster)
   return (key) => {

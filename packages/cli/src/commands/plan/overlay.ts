@@ -121,7 +121,7 @@ function mergeByName<T extends { readonly name: string; readonly created?: numbe
  * Gives each Service without an EndpointSlice an endpoint on every node, because a manifest does not show where its pods will
  * run.
  */
-export function asIfServed({
+export function withAssumedEndpoints({
   services,
   endpoints,
   nodes,

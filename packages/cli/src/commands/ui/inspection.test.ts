@@ -1,6 +1,6 @@
 import { systemClock } from '@clarion/program'
 import { expect, jest, test } from '@jest/globals'
-import { repeatCalmly } from './inspection.ts'
+import { repeatWithBackoff } from './inspection.ts'
 
 test('a calm cluster is inspected every 30 s, a change at once, and none after the end', async () => {
   jest.useFakeTimers()
@@ -10,7 +10,7 @@ test('a calm cluster is inspected every 30 s, a change at once, and none after t
     await jest.advanceTimersByTimeAsync(ms)
     return work.mock.calls.length
   }
-  const repeating = repeatCalmly(work, systemClock)
+  const repeating = repeatWithBackoff(work, systemClock)
   repeating.notice(['calm'])
   expect(await countWithin(31_000)).toBe(3)
   repeating.notice(['calm'])

@@ -34,7 +34,7 @@ export interface Repeating {
 }
 
 /** Runs `work` now, and then with pauses that grow to 30 s. Runs never overlap. */
-export function repeatCalmly(work: () => Promise<void>, clock: Clock): Repeating {
+export function repeatWithBackoff(work: () => Promise<void>, clock: Clock): Repeating {
   let lastSubject: unknown
   let pauseMs = FIRST_PAUSE_MS
   let isEnded = false

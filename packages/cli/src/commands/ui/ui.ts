@@ -14,7 +14,7 @@ import { backgroundClock, CommandRefused, collectWhenCalm, mainHeap, systemClock
 import { fragmentOf, pageFiles, readRoute } from '@clarion/ui'
 import type { CommonOptions } from '../../options.ts'
 import { commandsAt } from '../../output/shell.ts'
-import { inspectAgain, type Repeating, repeatCalmly } from './inspection.ts'
+import { inspectAgain, type Repeating, repeatWithBackoff } from './inspection.ts'
 import { openBrowser } from './open-browser.ts'
 import { servePage } from './server.ts'
 import { type Allocation, affectsAllocation, surveyAllocation } from './view/allocation.ts'
@@ -60,7 +60,7 @@ export async function runUi(options: UiOptions, print: (text: string) => void): 
   }
   const stream = createViewStream((lastView) => {
     const view = buildView(getSurvey(), lastView, Date.now())
-    inspections ??= repeatCalmly(inspect, backgroundClock)
+    inspections ??= repeatWithBackoff(inspect, backgroundClock)
     // A new verdict, or a change among the Services without ready pods, triggers an early inspection.
     inspections.notice([view.verdict.title, view.verdict.level, getSurvey().services.idle.map(({ key }) => key)])
     // Add --context and the like to suggested commands. While the cluster is unreachable, the last view is reused, which has

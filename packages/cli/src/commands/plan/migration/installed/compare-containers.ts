@@ -3,7 +3,17 @@ import { isDeepStrictEqual } from 'node:util'
 import { at, textAt } from '@clarion/kinds'
 import { parseDocument } from 'yaml'
 import * as z from 'zod'
-import { type Difference, KEPT, MAIN, POD, patch, set, setVariable, setVolume, show } from './difference.ts'
+import {
+  CONTAINER_PATH,
+  type Difference,
+  KEPT_BY_KUSTOMIZATION,
+  POD_PATH,
+  patch,
+  set,
+  setVariable,
+  setVolume,
+  show,
+} from './difference.ts'
 import { findNamesake, type Installed, type Pair, type Workload } from './installed.ts'
 import { type Container, LAST_APPLIED, nameOf, omit, type Volume } from './objects.ts'
 
@@ -26,14 +36,14 @@ export function compareEnvironment({ theirs, ours }: Pair): readonly Difference[
   if (names.length === 0) return []
   const operations = [
     ...carried.flatMap((variable) => setVariable(ours, variable)),
-    ...(envFrom === undefined ? [] : [set(`${MAIN}/envFrom`, envFrom)]),
+    ...(envFrom === undefined ? [] : [set(`${CONTAINER_PATH}/envFrom`, envFrom)]),
   ]
   return [
     {
       why: 'OtherEnvironment',
       severity: 'Warning',
       message: `${nameOf(theirs.object)} sets ${names.join(', ')} in its environment, unlike Clarion's manifest`,
-      remedy: KEPT,
+      remedy: KEPT_BY_KUSTOMIZATION,
       patches: [patch(ours.object, ...operations)],
     },
   ]
@@ -87,7 +97,7 @@ export function compareGossipKey({ theirs, ours }: Pair, base: Installed): reado
     {
       ...common,
       message: `${nameOf(theirs.object)} reads the gossip key from ${source}, unlike Clarion's manifest: ${SPLIT_GOSSIP}`,
-      remedy: KEPT,
+      remedy: KEPT_BY_KUSTOMIZATION,
       patches: [
         patch(ours.object, ...setVolume(ours, { ...volume, name: GOSSIP_VOLUME })),
         ...(secret === undefined ? [] : base.workloads.map(patchSecretName)),
@@ -106,7 +116,7 @@ export function compareGossipUse({ theirs, ours }: Pair): readonly Difference[] 
       why: 'NoGossip',
       severity: 'Warning',
       message: `${nameOf(theirs.object)} does not gossip, but the speakers of Clarion's manifest do, so both could answer for an IP during the rollout`,
-      remedy: KEPT,
+      remedy: KEPT_BY_KUSTOMIZATION,
       patches: [patch(ours.object, ...setVariable(ours, { name, value: '' }))],
     },
   ]
@@ -166,9 +176,9 @@ export function compareAdditions({ theirs, ours }: Pair): readonly Difference[] 
   const operations = [
     ...sidecars
       .filter((container) => !initContainers.includes(container))
-      .map((container) => set(`${POD}/containers/-`, container)),
-    ...(initContainers.length === 0 ? [] : [set(`${POD}/initContainers`, initContainers)]),
-    ...mounts.map((mount) => set(`${MAIN}/volumeMounts/-`, mount)),
+      .map((container) => set(`${POD_PATH}/containers/-`, container)),
+    ...(initContainers.length === 0 ? [] : [set(`${POD_PATH}/initContainers`, initContainers)]),
+    ...mounts.map((mount) => set(`${CONTAINER_PATH}/volumeMounts/-`, mount)),
     ...theirs.pod.volumes.filter(({ name }) => neededVolumes.has(name)).flatMap((volume) => setVolume(ours, volume)),
   ]
   return [
@@ -176,7 +186,7 @@ export function compareAdditions({ theirs, ours }: Pair): readonly Difference[] 
       why: 'OtherContainers',
       severity: 'Warning',
       message: `${nameOf(theirs.object)} has ${added.join(' and ')}, which Clarion's manifest lacks`,
-      remedy: `${KEPT}; remove it there if it served only MetalLB`,
+      remedy: `${KEPT_BY_KUSTOMIZATION}; remove it there if it served only MetalLB`,
       patches: [patch(ours.object, ...operations)],
     },
   ]
@@ -193,7 +203,7 @@ export function compareVolumes({ theirs, ours }: Pair): readonly Difference[] {
       why: 'OtherVolume',
       severity: 'Warning',
       message: `${nameOf(theirs.object)} fills ${mountPath} from ${show(omit(volume, 'name'))}, unlike Clarion's manifest`,
-      remedy: KEPT,
+      remedy: KEPT_BY_KUSTOMIZATION,
       patches: [patch(ours.object, ...setVolume(ours, { ...volume, name }))],
     }
   })
@@ -226,7 +236,7 @@ export function compareExcludedInterfaces(live: Installed, base: Installed): rea
       why: 'OtherInterfaces',
       severity: 'BreaksClients',
       message: `Clarion's manifest would overwrite ${nameOf(theirs)}, so speakers would ${effects.join(', and ')}`,
-      remedy: KEPT,
+      remedy: KEPT_BY_KUSTOMIZATION,
       patches: [patch(ours, set('/data', theirs.data ?? {}))],
     }
   })

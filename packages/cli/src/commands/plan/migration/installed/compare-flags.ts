@@ -3,9 +3,9 @@
  */
 import { boolean, COMMON_FLAGS, type Flag, integer, oneOf, parseFlags, text, together } from '@clarion/program'
 import {
+  CONTAINER_PATH,
   type Difference,
-  KEPT,
-  MAIN,
+  KEPT_BY_KUSTOMIZATION,
   type Operation,
   type Patch,
   patch,
@@ -136,7 +136,7 @@ export function compareFlags(programs: readonly FlagUser[], base: Installed, has
     const remedy = whyLeftOut(use, hasWebhook)
     if (remedy !== undefined) return [{ ...dropped, remedy }]
     const severity = NEEDED_BY_CLIENTS.includes(use.name) ? 'BreaksClients' : 'Warning'
-    return [{ ...dropped, severity, remedy: KEPT, patches: carryFlag(use, workloads, base) }]
+    return [{ ...dropped, severity, remedy: KEPT_BY_KUSTOMIZATION, patches: carryFlag(use, workloads, base) }]
   })
 }
 
@@ -197,7 +197,7 @@ function whyLeftOut({ name, program }: FlagUse, hasWebhook: boolean): string | u
 function carryFlag(use: FlagUse, workloads: readonly Workload[], base: Installed): readonly Patch[] {
   const flag = `--${use.name}=${use.value}`
   return [
-    ...workloads.map((ours) => patch(ours.object, set(`${MAIN}/args/-`, flag), ...followPort(use, ours))),
+    ...workloads.map((ours) => patch(ours.object, set(`${CONTAINER_PATH}/args/-`, flag), ...followPort(use, ours))),
     ...(flag === '--webhook-mode=disabled' ? base.webhooks.map((webhook) => patch(webhook, set('/webhooks', []))) : []),
   ]
 }
@@ -212,7 +212,7 @@ function followPort({ name, value, program }: FlagUse, { main }: Workload): read
   const setContainerPorts = (prefix: string) =>
     main.ports
       .filter((containerPort) => containerPort.name?.startsWith(prefix))
-      .flatMap((containerPort) => setItem(`${MAIN}/ports`, main.ports, { ...containerPort, containerPort: port }))
+      .flatMap((containerPort) => setItem(`${CONTAINER_PATH}/ports`, main.ports, { ...containerPort, containerPort: port }))
   switch (name) {
     case 'ml-bindport':
       // kubectl cannot change a TCP and a UDP port of the same number, so the gossip ports stay as MetalLB's pod declares them.
@@ -224,7 +224,7 @@ function followPort({ name, value, program }: FlagUse, { main }: Workload): read
         ...setContainerPorts('health'),
         ...Object.keys(main)
           .filter((field) => field.endsWith('Probe'))
-          .map((probe) => set(`${MAIN}/${probe}/httpGet/port`, port)),
+          .map((probe) => set(`${CONTAINER_PATH}/${probe}/httpGet/port`, port)),
       ]
     default:
       return []

@@ -27,7 +27,7 @@ import {
 } from './compare-pods.ts'
 import { compareBindings, compareFailurePolicy, comparePolicies, compareWebhooks, hooksOfMetalLB } from './compare-references.ts'
 import { type Difference, patch, setKeys, show } from './difference.ts'
-import { findLeading, findWorkload, type Installed, type Pair, pairWorkloads, releaseOf } from './installed.ts'
+import { findMainWorkload, findWorkload, type Installed, type Pair, pairWorkloads, releaseOf } from './installed.ts'
 import { nameOf } from './objects.ts'
 import { compareOwner, findOwner, isChosenTool, type Owner } from './owner.ts'
 
@@ -43,15 +43,15 @@ export interface Comparison {
 
 /** `pods` supply the flags of a program whose workload cannot be read. `neededMib` is the memory that a pod of Clarion needs here. */
 export function compareInstalled(live: Installed, base: Installed, pods: readonly FlagUser[], neededMib: number): Comparison {
-  const leading = findLeading(live)
-  const owner = leading && findOwner(leading, live)
+  const mainWorkload = findMainWorkload(live)
+  const owner = mainWorkload && findOwner(mainWorkload, live)
   const pairs = pairWorkloads(live, base).filter(({ theirs }) => !theirs.isClarion)
   const programs = [...pairs.map(({ theirs }) => theirs), ...pods.filter(({ role }) => !findWorkload(live, role))]
   const release = [...live.workloads, ...pods].map(releaseOf)[0]
   const hasWebhook = live.webhooks.some((webhook) => hooksOfMetalLB(webhook, live.namespace).length > 0)
   const replacesManifest = release === undefined && programs.length > 0
   const differences = [
-    ...(owner ? compareOwner(owner, leading, live) : []),
+    ...(owner ? compareOwner(owner, mainWorkload, live) : []),
     ...(replacesManifest ? compareManifest(live, base, pairs, owner) : []),
     ...pairs.flatMap((pair) => compareResources(pair, neededMib, release !== undefined)),
     ...compareFlags(programs, base, hasWebhook),

@@ -1,7 +1,18 @@
 /** Compares the name, placement, security and resources of a MetalLB workload (`theirs`) with those of Clarion's (`ours`). */
 import { isDeepStrictEqual } from 'node:util'
 import { parseQuantity } from '@clarion/kinds'
-import { type Difference, KEPT, MAIN, type Patch, POD, patch, set, setKeys, setVariable, show } from './difference.ts'
+import {
+  CONTAINER_PATH,
+  type Difference,
+  KEPT_BY_KUSTOMIZATION,
+  type Patch,
+  POD_PATH,
+  patch,
+  set,
+  setKeys,
+  setVariable,
+  show,
+} from './difference.ts'
 import type { Installed, Pair, Workload } from './installed.ts'
 import { nameOf, omit, type PodSpec } from './objects.ts'
 
@@ -18,7 +29,7 @@ export function compareIdentity({ theirs, ours }: Pair, base: Installed): readon
       why: 'OtherSelector',
       severity: 'BreaksClients',
       message: `${nameOf(theirs.object)} has the selector ${show(spec.selector)}, which cannot change: Clarion's manifest would replace its permissions, but not its pods`,
-      remedy: KEPT,
+      remedy: KEPT_BY_KUSTOMIZATION,
       patches: [
         patch(
           ours.object,
@@ -83,8 +94,8 @@ export function comparePodFields({ theirs, ours }: Pair): readonly Difference[] 
         why: isPlacement ? 'OtherPlacement' : 'OtherPodSetting',
         severity: movesSpeakers ? 'BreaksClients' : 'Warning',
         message: `${nameOf(theirs.object)} has ${field} ${show(value)}, unlike Clarion's manifest${consequence}`,
-        remedy: KEPT,
-        patches: [patch(ours.object, ...setKeys(POD, [[field, value]]))],
+        remedy: KEPT_BY_KUSTOMIZATION,
+        patches: [patch(ours.object, ...setKeys(POD_PATH, [[field, value]]))],
       }
     })
 }
@@ -117,7 +128,7 @@ export function comparePodMetadata({ theirs, ours }: Pair): readonly Difference[
       why: 'OtherPodSetting',
       severity: 'Warning',
       message: `the pods of ${nameOf(theirs.object)} have the ${field} ${added.map(([key]) => key).join(', ')}, which Clarion's manifest lacks`,
-      remedy: KEPT,
+      remedy: KEPT_BY_KUSTOMIZATION,
       patches: [patch(ours.object, ...setKeys(`/spec/template/metadata/${field}`, added))],
     }
   })
@@ -139,7 +150,7 @@ export function compareRollout({ theirs, ours }: Pair): readonly Difference[] {
     {
       ...common,
       message: `${nameOf(theirs.object)} has ${replicas} replicas, unlike Clarion's manifest`,
-      remedy: KEPT,
+      remedy: KEPT_BY_KUSTOMIZATION,
       patches: [patch(ours.object, set('/spec/replicas', replicas))],
     },
   ]
@@ -181,7 +192,7 @@ export function compareResources({ theirs, ours }: Pair, neededMib: number, isCh
     requests: { ...omit(ours.main.resources.requests, ...Object.keys(safeLimits)), ...requests },
     limits: safeLimits,
   }
-  const patches = [patch(ours.object, set(`${MAIN}/resources`, resources))]
+  const patches = [patch(ours.object, set(`${CONTAINER_PATH}/resources`, resources))]
   // Helm merges a parent chart's values into those of the command line, which would bring the CPU limit back.
   const parentHint = isChart && mayBeThrottled ? ', and remove the CPU limit from the values of any parent chart' : ''
   if (mayBeKilled || mayBeThrottled)
@@ -201,7 +212,7 @@ export function compareResources({ theirs, ours }: Pair, neededMib: number, isCh
       why: 'OtherResources',
       severity: 'Warning',
       message: `${nameOf(theirs.object)} has the resources ${show({ requests, limits })}, unlike Clarion's manifest`,
-      remedy: KEPT,
+      remedy: KEPT_BY_KUSTOMIZATION,
       patches,
     },
   ]

@@ -43,9 +43,9 @@ export interface Operation {
   readonly value: unknown
 }
 
-export const POD = '/spec/template/spec'
-export const MAIN = `${POD}/containers/0`
-export const KEPT = 'the kustomization keeps your setting'
+export const POD_PATH = '/spec/template/spec'
+export const CONTAINER_PATH = `${POD_PATH}/containers/0`
+export const KEPT_BY_KUSTOMIZATION = 'the kustomization keeps your setting'
 const MAX_SHOWN_CHARS = 300
 
 /** Shows a value from the cluster on one line. */
@@ -87,7 +87,7 @@ export function setItem(path: string, items: readonly Named[], item: Named): rea
 }
 
 export const setVariable = (ours: Workload, variable: Named): readonly Operation[] =>
-  setItem(`${MAIN}/env`, ours.main.env, variable)
+  setItem(`${CONTAINER_PATH}/env`, ours.main.env, variable)
 
 export const setVolume = (ours: Workload, volume: Named): readonly Operation[] =>
-  setItem(`${POD}/volumes`, ours.pod.volumes, volume)
+  setItem(`${POD_PATH}/volumes`, ours.pod.volumes, volume)

@@ -74,7 +74,7 @@ export function findWorkload({ workloads }: Installed, role: Role): Workload | u
 }
 
 /** Returns the workload whose labels and annotations are used to find out which tool has installed MetalLB. */
-export const findLeading = (live: Installed): Workload | undefined =>
+export const findMainWorkload = (live: Installed): Workload | undefined =>
   findWorkload(live, 'speaker') ?? findWorkload(live, 'controller')
 
 /** Finds the object with the same kind and name as `wanted`. */

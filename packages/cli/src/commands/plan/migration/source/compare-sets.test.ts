@@ -4,7 +4,7 @@ import type { ApiAnswer, ApiRequest } from '@clarion/kube'
 import { describe, expect, test } from '@jest/globals'
 import { compareInstalled } from '../installed/compare-installed.ts'
 import { buildKustomization, toYaml } from '../installed/files.ts'
-import { findLeading, ROLES, type Role, viewBase, viewInstalled } from '../installed/installed.ts'
+import { findMainWorkload, ROLES, type Role, viewBase, viewInstalled } from '../installed/installed.ts'
 import { anyObject, nameOf } from '../installed/objects.ts'
 import { findReleaseFiles } from '../release-files.ts'
 import { listSteps } from '../steps/steps.ts'
@@ -64,7 +64,7 @@ function compare(marks: PlainObject, setting: Setting = {}): SourceChange {
     { ...object('DaemonSet', name, marks), spec: { selector: { matchLabels: labels }, template } },
   ])
   const compared = compareInstalled(live, base, [], 128)
-  const workload = anyObject.parse(findLeading(live)?.object)
+  const workload = anyObject.parse(findMainWorkload(live)?.object)
   const usual = {
     version: 7,
     chart: { metadata: { name: 'former', version: '1.0.0' } },

@@ -19,7 +19,7 @@ import { compareValues, isInValues, listValues } from './compare-values.ts'
 import { listNextObjects } from './next-objects.ts'
 import type { FrrK8s } from './read-frr-k8s.ts'
 import { CONFIGURATION_KINDS, type Inventory } from './read-inventory.ts'
-import { CRD, isInSource, isKept, type Source, writeKeep } from './source.ts'
+import { CRD, isInSource, isKept, keepAnnotationOf, type Source } from './source.ts'
 
 export interface SourceChange extends Comparison, Pick<Inventory, 'source' | 'helm'> {
   /** The Helm values that the migration sets. */
@@ -135,7 +135,7 @@ export function protectObjects(
   namespace: string,
 ): readonly KubectlCall[] {
   if (keep === undefined) return []
-  return [...Map.groupBy(objects, (object) => writeKeep(object, keep))].map(([annotation, group]) => ({
+  return [...Map.groupBy(objects, (object) => keepAnnotationOf(object, keep))].map(([annotation, group]) => ({
     args: ['-n', namespace, 'annotate', '--overwrite', '--field-manager=migration', ...group.map(nameForKubectl), annotation],
   }))
 }

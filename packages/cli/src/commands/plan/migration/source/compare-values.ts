@@ -8,7 +8,7 @@ import { findGossipVolume } from '../installed/compare-containers.ts'
 import type { Comparison } from '../installed/compare-installed.ts'
 import { choosesNodes } from '../installed/compare-pods.ts'
 import { type Difference, type HelmValues, showValues } from '../installed/difference.ts'
-import { findLeading, pairWorkloads, type Workload } from '../installed/installed.ts'
+import { findMainWorkload, pairWorkloads, type Workload } from '../installed/installed.ts'
 import { nameOf, omit } from '../installed/objects.ts'
 import type { HelmRelease } from './helm-release.ts'
 import { findFullName } from './next-objects.ts'
@@ -28,7 +28,7 @@ export function compareValues(comparison: Comparison, helm: HelmRelease): readon
   const workloads = pairWorkloads(comparison.live, comparison.base).flatMap(({ theirs }) => (theirs.isClarion ? [] : theirs))
   const alreadyFixed = comparison.differences.flatMap(({ values = {} }) => Object.keys(values))
   return workloads.flatMap((workload) => {
-    const names = workload === findLeading(comparison.live) ? listNames(workload, comparison, helm) : {}
+    const names = workload === findMainWorkload(comparison.live) ? listNames(workload, comparison, helm) : {}
     const missing = Object.entries({ ...names, ...listSettings(workload) }).filter(
       ([path, value]) => !alreadyFixed.includes(path) && isMissing(value, readValue(helm, path)),
     )

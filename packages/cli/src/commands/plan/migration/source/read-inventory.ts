@@ -6,7 +6,7 @@ import { FRR_K8S_API } from '@clarion/diagnosis'
 import { at, withQuery } from '@clarion/kinds'
 import type { ApiClient } from '@clarion/kube'
 import type { Comparison } from '../installed/compare-installed.ts'
-import { findLeading } from '../installed/installed.ts'
+import { findMainWorkload } from '../installed/installed.ts'
 import { type AnyObject, anyObject } from '../installed/objects.ts'
 import { type Query, readQueries } from '../installed/read-installed.ts'
 import { type HelmRelease, viewHelmRelease } from './helm-release.ts'
@@ -28,7 +28,7 @@ export const CONFIGURATION_KINDS = ['IPAddressPool', 'L2Advertisement', 'BGPAdve
 
 export async function readInventory(client: Client, comparison: Comparison): Promise<Inventory> {
   const { live, owner } = comparison
-  const workload = findLeading(live)?.object
+  const workload = findMainWorkload(live)?.object
   if (workload === undefined || owner === undefined) return { source: undefined, helm: undefined, objects: [], unread: new Map() }
   const markedSource = findSource(workload, owner.manager)
   const source = markedSource && (await mayPrune(client, markedSource)) ? markedSource : undefined

@@ -81,7 +81,7 @@ export function isKept({ metadata }: AnyObject, { keep }: Tool): boolean {
 /**
  * Returns the `key=value` for `kubectl annotate` that protects the object from pruning. Other options in that annotation stay.
  */
-export function writeKeep({ metadata }: AnyObject, { key, value, isList }: NonNullable<Tool['keep']>): string {
+export function keepAnnotationOf({ metadata }: AnyObject, { key, value, isList }: NonNullable<Tool['keep']>): string {
   const others = isList ? metadata.annotations[key] : undefined
   return `${key}=${others ? `${others},` : ''}${value}`
 }

@@ -9,7 +9,7 @@ import type { ReleaseFiles } from '../release-files.ts'
 import type { SourceChange } from '../source/compare-sets.ts'
 import type { HelmRelease } from '../source/helm-release.ts'
 import { CONFIGURATION_KINDS } from '../source/read-inventory.ts'
-import { type Commands, fetchIfMissing, type StepOptions, type Steps, save, step, tellObsolete } from './commands.ts'
+import { type Commands, describeObsolete, fetchIfMissing, type StepOptions, type Steps, save, step } from './commands.ts'
 import { restoreMetalLB, revertSource } from './frr-k8s-steps.ts'
 
 const VALUES_FILE = 'metallb-values.yaml'
@@ -40,7 +40,7 @@ export function listChartSteps(change: SourceChange, commands: Commands, { files
     ...(helm ? [] : ['Remove controller.image and speaker.image. If you have crds.enabled=false, set crds.clarion=true.']),
   ]
   return {
-    steps: [...commands.clearWay, step(text.join(' ') + tellObsolete(change))],
+    steps: [...commands.preliminaryFixes, step(text.join(' ') + describeObsolete(change))],
     stepsBack: restoreMetalLB(change, commands, revertSource(`MetalLB's value ${onDeleteSetting(helm)}`)),
   }
 }
@@ -67,10 +67,13 @@ function listHelmSteps(change: SourceChange, name: string, helm: HelmRelease, co
     : upgradeRelease(helm, upgrade, [...settings, files.chart.path])
   const rollback = {
     restore: back,
-    restoreHeld: step(back.text, ...back.commands.map((command) => `${command} ${toCommand(['--set', onDeleteSetting(helm)])}`)),
-    endHold: step('The last command ends OnDelete.', ...back.commands),
+    restoreWithOnDelete: step(
+      back.text,
+      ...back.commands.map((command) => `${command} ${toCommand(['--set', onDeleteSetting(helm)])}`),
+    ),
+    endOnDelete: step('The last command ends OnDelete.', ...back.commands),
   }
-  const notes = `Keep the values of --set-json for later upgrades. ${CORDON_NOTE}${tellObsolete(change)}`
+  const notes = `Keep the values of --set-json for later upgrades. ${CORDON_NOTE}${describeObsolete(change)}`
   const saveValues = step(
     "Save the release's values. If an older file is in the way, rename it, because the upgrade does not start with other values. Keep the file out of Git, because it can contain passwords.",
     save(getValues, VALUES_FILE),
@@ -79,7 +82,7 @@ function listHelmSteps(change: SourceChange, name: string, helm: HelmRelease, co
     steps: [
       ...(hasParent ? [] : fetchIfMissing(files.chart, files)),
       saveValues,
-      ...commands.clearWay,
+      ...commands.preliminaryFixes,
       step(`${there.text} ${notes}`, ...there.commands.map(ifValuesSaved)),
     ],
     stepsBack: [keepConfiguration(change, commands), ...restoreMetalLB(change, commands, rollback)],

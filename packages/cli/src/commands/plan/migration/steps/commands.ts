@@ -34,7 +34,7 @@ export const save = (command: string, file: string): string => `(umask 077; set 
 export interface Commands extends Pick<ClusterCommands, 'kubectl' | 'helm' | 'clarion'> {
   call(call: KubectlCall): string
   /** Runs the kubectl calls that the differences need before the migration. It is empty if there are none. */
-  readonly clearWay: readonly Step[]
+  readonly preliminaryFixes: readonly Step[]
   readonly awaitRollout: Step
   readonly awaitClarion: Step
   /** Deletes Clarion's data and objects at the end of a rollback. */
@@ -61,7 +61,7 @@ export function commandsFor(change: SourceChange, { kubeconfig, context, lbClass
     helm: (...args) => helm('-n', source?.namespace ?? live.namespace, ...args),
     clarion,
     call,
-    clearWay: optionalStep(
+    preliminaryFixes: optionalStep(
       'Apply the fixes that must come first.',
       differences.flatMap((difference) => difference.first ?? []).map(call),
     ),
@@ -94,5 +94,5 @@ export function fetchIfMissing({ path, isMissing }: ReleaseFile, { url }: Releas
 }
 
 /** Returns a sentence to append to the step that changes the source. */
-export const tellObsolete = ({ obsolete }: SourceChange): string =>
+export const describeObsolete = ({ obsolete }: SourceChange): string =>
   obsolete.length === 0 ? '' : ` This deletes what only MetalLB needs, including ${obsolete.map(nameOf).join(', ')}.`

@@ -106,13 +106,13 @@ function removeFrrK8s(frrK8s: FrrK8s, { kubectl }: Commands): Step {
 }
 
 /** How one tool restores MetalLB. */
-export interface WayBack {
+export interface Rollback {
   /** Restores everything at once. */
   readonly restore: Step
   /** Restores MetalLB with the update strategy OnDelete, so that Clarion's speaker pods keep running. */
-  readonly restoreHeld: Step
+  readonly restoreWithOnDelete: Step
   /** Gives the speakers their usual update strategy back. */
-  readonly endHold: Step
+  readonly endOnDelete: Step
 }
 
 /**
@@ -122,7 +122,7 @@ export interface WayBack {
 export function restoreMetalLB(
   { frrK8s, live }: SourceChange,
   commands: Commands,
-  { restore, restoreHeld, endHold }: WayBack,
+  { restore, restoreWithOnDelete, endOnDelete }: Rollback,
 ): readonly Step[] {
   const speaker = findWorkload(live, 'speaker')
   if (!frrK8s?.runsSessions || speaker === undefined) return [restore, commands.awaitRollout]
@@ -130,16 +130,16 @@ export function restoreMetalLB(
   const speakers = { namespace: live.namespace, podLabels: speaker.object.spec.selector.matchLabels }
   return [
     step(
-      `${restoreHeld.text} With OnDelete, Clarion's speakers keep their sessions while frr-k8s starts.`,
-      ...restoreHeld.commands,
+      `${restoreWithOnDelete.text} With OnDelete, Clarion's speakers keep their sessions while frr-k8s starts.`,
+      ...restoreWithOnDelete.commands,
     ),
     // OnDelete ends in the same step, so a failure on one node also stops the remaining speakers from being rolled.
     step(
-      `Replace the speakers node by node. Each line names a node and its routers, so correct the lines if these have changed. ${IF_STUCK} ${endHold.text}`,
+      `Replace the speakers node by node. Each line names a node and its routers, so correct the lines if these have changed. ${IF_STUCK} ${endOnDelete.text}`,
       ...webhooks.map((webhook) => commands.kubectl('-n', frrK8s.namespace, 'rollout', 'status', nameOf(webhook), TIMEOUT)),
       ...defineHandBack(frrK8s, speakers, commands),
       ...frrK8s.nodes.map(({ name, routers }) => toCommand(['hand_back', name, ...routers])),
-      ...endHold.commands,
+      ...endOnDelete.commands,
     ),
     commands.awaitRollout,
   ]
@@ -183,10 +183,10 @@ function defineHandBack(frrK8s: FrrK8s, speakers: Pods, { kubectl }: Commands): 
 /**
  * The rollback for a tool such as Flux, where the operator reverts the change. `onDeleteSetting` says how to set OnDelete there.
  */
-export const revertSource = (onDeleteSetting: string): WayBack => ({
+export const revertSource = (onDeleteSetting: string): Rollback => ({
   restore: step('Revert the change of the source, and wait until it is applied.'),
-  restoreHeld: step(
+  restoreWithOnDelete: step(
     `Revert the change of the source, and set ${onDeleteSetting} in the same change. Wait until it is applied, but not until it is healthy, and let no tool roll it back.`,
   ),
-  endHold: step('Only when all commands have succeeded, take OnDelete out of the source, and wait until that is applied.'),
+  endOnDelete: step('Only when all commands have succeeded, take OnDelete out of the source, and wait until that is applied.'),
 })

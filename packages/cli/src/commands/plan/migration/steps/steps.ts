@@ -12,13 +12,13 @@ import { listChartSteps } from './chart-steps.ts'
 import {
   type Commands,
   commandsFor,
+  describeObsolete,
   fetchIfMissing,
   optionalStep,
   type StepOptions,
   type Steps,
   save,
   step,
-  tellObsolete,
 } from './commands.ts'
 import { keepFrrK8s, leaveFrrK8s, restoreMetalLB, revertSource } from './frr-k8s-steps.ts'
 
@@ -102,7 +102,7 @@ function listKubectlSteps(change: SourceChange, commands: Commands): Steps {
     ),
   )
   const strategy = JSON.stringify({ spec: { updateStrategy: speaker?.spec.updateStrategy } })
-  const endHold = step(
+  const endOnDelete = step(
     'The last command ends OnDelete.',
     ...(speaker ? [kubectl('-n', live.namespace, 'patch', nameOf(speaker), '-p', strategy)] : []),
   )
@@ -113,7 +113,7 @@ function listKubectlSteps(change: SourceChange, commands: Commands): Steps {
         save(clarion('plan', '--snapshot'), SNAPSHOT_FILE),
         kubectl('apply', 'set-last-applied', '--create-annotation', '-f', SNAPSHOT_FILE),
       ),
-      ...commands.clearWay,
+      ...commands.preliminaryFixes,
       step('Apply the kustomization. Keep it for later upgrades.', kubectl('apply', '-k', '.')),
     ],
     stepsBack: [
@@ -122,8 +122,8 @@ function listKubectlSteps(change: SourceChange, commands: Commands): Steps {
         ...(controller ? [kubectl('-n', live.namespace, 'scale', nameOf(controller.object), '--replicas=0')] : []),
         clarion('leave', '--yes'),
       ),
-      // `restoreHeld` needs no command of its own, because the snapshot already has OnDelete where that is needed.
-      ...restoreMetalLB(change, commands, { restore, restoreHeld: restore, endHold }),
+      // `restoreWithOnDelete` needs no command of its own, because the snapshot already has OnDelete where that is needed.
+      ...restoreMetalLB(change, commands, { restore, restoreWithOnDelete: restore, endOnDelete }),
     ],
   }
 }
@@ -133,9 +133,9 @@ function listOwnerSteps(change: SourceChange, commands: Commands): Steps {
   return {
     steps: [
       step('Render it.', save('kubectl kustomize .', RENDERED_FILE)),
-      ...commands.clearWay,
+      ...commands.preliminaryFixes,
       step(
-        `In ${change.owner?.name}, put ${RENDERED_FILE} in place of MetalLB's manifest. If that is a file, replace its content and keep its name. If it is a remote base, replace its entry in resources. Remove your patches of it, and keep your own pools, advertisements and Secrets; ${NEVER_UNINSTALL}.${tellObsolete(change)}`,
+        `In ${change.owner?.name}, put ${RENDERED_FILE} in place of MetalLB's manifest. If that is a file, replace its content and keep its name. If it is a remote base, replace its entry in resources. Remove your patches of it, and keep your own pools, advertisements and Secrets; ${NEVER_UNINSTALL}.${describeObsolete(change)}`,
       ),
     ],
     stepsBack: restoreMetalLB(change, commands, revertSource("spec.updateStrategy.type=OnDelete for the speakers' DaemonSet")),
