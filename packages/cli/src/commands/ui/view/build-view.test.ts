@@ -392,3 +392,43 @@ test('the pods of a dead node are not ready, and the details list each pod once,
   ])
   expect(read('Recent events')?.join()).toMatch(/^Again.*Once/)
 })
+
+test.each([
+  ['n1', [['n1', '', 'node']]],
+  ['la', [['lan', '192.0.2.0/24', 'pool']]],
+  ['tor', [['tor', '', 'BGP peer']]],
+  [' ', []],
+])('a search for "%s" finds objects by their name', async (text, hits) => {
+  const { rows, rest } = findSubjects(text, await survey(POOL, { sessions: [down('HoldTimerExpired')] }))
+  expect(rows.map((row) => row.map((cell) => cell.text))).toEqual(hits)
+  expect(rest).toBeUndefined()
+})
+
+test('a match at the end of an address comes before one in its middle', async () => {
+  const both = await survey(POOL + serviceYaml('api', { ip: '192.0.2.10' }) + WEB)
+  expect(findSubjects('2.1', both).rows.map(([name]) => name?.text)).toEqual(['shop/web', 'shop/api'])
+})
+
+test('a pool names its first ranges, and who may use it', async () => {
+  const ranges = [1, 2, 3, 4].map((n) => `192.0.2.${n}/32`).join("', '")
+  const { pools } = await view(poolYaml('lan', ranges, ', autoAssign: false, serviceAllocation: {namespaces: [shop]}'))
+  expect(pools[0]?.about).toBe('192.0.2.1/32, 192.0.2.2/32, 192.0.2.3/32, … · for shop · only on request')
+})
+
+test.each([
+  ['EachNamespace', SERVED, ['1 of 1 IPv4 addresses', 'in shop, the fullest namespace']],
+  ['EachNamespace', POOL, ['0 of 1 IPv4 addresses', 'in each namespace']],
+  ['Together', SERVED, ['1 of 1 IPv4 addresses', 'in its namespaces together']],
+])('a quota says where its addresses are counted (%#)', async (scope, manifests, cells) => {
+  const quota = `---\n{apiVersion: clarion.dev/v1alpha1, kind: AddressQuota, metadata: {name: one},
+    spec: {scope: ${scope}, namespaces: [shop], ipv4: 1}}\n`
+  const { quotas } = await view(manifests + quota)
+  expect(quotas.rows[0]?.map(({ text }) => text)).toEqual(['one', ...cells])
+})
+
+test('an unnumbered peer is shown with its interface', async () => {
+  const peer = `---\n{apiVersion: metallb.io/v1beta2, kind: BGPPeer, metadata: {name: tor, namespace: metallb-system},
+    spec: {myASN: 64512, peerASN: 64513, interface: eth1}}\n`
+  const { peers } = await view(POOL + peer, { sessions: [down('HoldTimerExpired')] })
+  expect(peers[0]?.router).toBe('eth1, AS 64513')
+})
