@@ -4,7 +4,7 @@ import { escapeInvisible } from '../format.ts'
 /** scripts/build.ts fills in the URL of the folder docs. It is empty unless the release is published. */
 declare const MANUAL_URL: string
 
-/** Matches a reference such as docs/bgp.md#drains. It allows no `..`, so text from the cluster cannot link outside the manual. */
+/** Matches a reference such as docs/bgp.md#set-up-bgp. It allows no `..`, so text from the cluster cannot link outside the manual. */
 const CITED_PAGE = /\bdocs(\/[\w/-]+\.md(?:#[\w-]+)?)/
 
 export const ManualLink = ({ path = '', text }: { path?: string; text: string }): VNode | null =>

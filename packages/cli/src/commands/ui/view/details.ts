@@ -207,7 +207,7 @@ function describeNode(name: string, { connection, speakers }: Survey): Descripti
   }
 }
 
-/** Returns the address plan. If none is cached, surveyPools runs again to throw its refusal, which the dialog then shows. */
+/** Returns the address plan. If the configuration is invalid, this throws a CommandRefused, which the dialog shows. */
 const planOf = ({ connection, allocation }: Survey) => (allocation.pools ?? surveyPools(connection, [], allocation)).plan
 
 function describePool(name: string, survey: Survey): Description {
