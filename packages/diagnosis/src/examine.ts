@@ -1,4 +1,4 @@
-/** The scope of `doctor`: the whole installation, this machine, and the announced Services. */
+/** Runs `doctor`: it checks the whole installation, this machine, and the announced Services. */
 
 import type { Ip } from '@clarion/inet'
 import { CommandRefused } from '@clarion/program'
@@ -12,8 +12,9 @@ import { askLocalSpeaker, probeMachine } from './evidence/machine.ts'
 import { type Examination, evaluateInstallation, listAttempts } from './verdict.ts'
 
 export interface ExamineOptions extends Pick<ProbeOptions, 'memory' | 'onProgress'> {
+  /** The IPs that the user has named. If there are any, only they are probed. */
   readonly named: readonly Ip[]
-  /** Some servers count connections, so a run that will be repeated anyway connects only if the cluster is healthy. */
+  /** When to open test connections. Some servers count them, so a run that will be repeated anyway uses "if healthy". */
   readonly connects: 'always' | 'if healthy' | 'never'
 }
 
@@ -22,23 +23,29 @@ export async function examineInstallation(
   { named, connects, ...options }: ExamineOptions,
 ): Promise<Examination> {
   const [answers, local] = await Promise.all([connection.ask('/state').then(readStates), askLocalSpeaker(connection)])
-  const [here] = local.states
-  // A speaker's account may not read claims and reservations, and yet the speaker's pod is the place to check a node.
+  const [localSpeaker] = local.states
+  // A speaker's account may not list AddressClaims and reservations, yet its pod is the place to check a node. So beside a
+  // speaker, missing permissions only limit the run to the checks of this machine.
   const forbidden = findForbidden(connection)
-  if (forbidden !== undefined && here === undefined) throw new CommandRefused(whyUnread(forbidden))
+  if (forbidden !== undefined && localSpeaker === undefined) throw new CommandRefused(whyUnread(forbidden))
   const evidence = await gatherEvidence(connection, forbidden === undefined ? answers : local)
-  const probing = probeMachine(evidence, named, here)
+  const machineProbe = probeMachine(evidence, named, localSpeaker)
   if (forbidden !== undefined)
-    return evaluateInstallation(runChecks({ ...evidence, machine: await probing }, { onlyLocal: true }), [])
+    return evaluateInstallation(runChecks({ ...evidence, machine: await machineProbe }, { onlyLocal: true }), [])
   const mayConnect = connects === 'always' || (connects === 'if healthy' && !runChecks(evidence).some(isProblem))
   const [machine, webhook, sample] = await Promise.all([
-    probing,
+    machineProbe,
     probeWebhook(evidence.connection),
     mayConnect
       ? probeServices(evidence, named, { ...options, isLast: connects === 'always' })
       : { failure: connects === 'never' ? 'you gave --no-connect' : 'the cluster has a problem' },
   ])
-  const found = runChecks({ ...evidence, machine, webhook, sample })
+  const findings = runChecks({ ...evidence, machine, webhook, sample })
   const announced = evidence.services.announced.map(({ key }) => key)
-  return evaluateInstallation(found, listAttempts({ sample }, found), announced, isUnread(sample) ? 0 : sample.others.length)
+  return evaluateInstallation(
+    findings,
+    listAttempts({ sample }, findings),
+    announced,
+    isUnread(sample) ? 0 : sample.others.length,
+  )
 }

@@ -1,11 +1,17 @@
 /**
- * Reads a cluster, and finds what is wrong with it. `doctor`, `explain` and the page choose a scope, and render the result.
+ * Reads a cluster, and finds what is wrong with it. `doctor`, `explain` and the web page choose a scope, and render the result.
  *
  *     evidence/    gathers: objects, speakers, this machine, connections
  *     checks/      evaluates: table.ts has every check, with the causes that explain its findings
  *     verdict.ts   sums up, and lists what was not tested
  *
- * examine.ts and explain/ are the scopes of the two commands. Below the evidence lie connect/, prediction/, feed/, reports/ and cluster/.
+ * examine.ts runs `doctor`, and explain/ runs `explain`. The evidence comes from these folders:
+ *
+ *     cluster/     reads objects, and queries the pods
+ *     feed/        follows the speakers, for commands that keep running
+ *     connect/     opens test connections to Services
+ *     prediction/  estimates the outage that a dead node causes
+ *     reports/     builds the values and messages that several commands share
  */
 
 export { readObjects } from '@clarion/kube'

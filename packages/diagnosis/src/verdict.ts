@@ -16,7 +16,10 @@ import { type Explanation, usesLayer2 } from './reports/explanation.ts'
 const fails = (message: string): Verdict => ({ outcome: 'Fails', message })
 const cannotTell = (message: string): Verdict => ({ outcome: 'CannotTell', message })
 
-/** Evaluates a Service without a connection. `problem` is one from which it suffers, and `cause` one that can leave it without IP or owner. */
+/**
+ * Evaluates a Service without a test connection. `cause` is the message of a problem that can leave it without an IP or an owner.
+ * `problem` is that of any problem which affects it.
+ */
 export function evaluateService(explanation: Omit<Explanation, 'verdict'>, cause?: string, problem = cause): Verdict {
   const { service, addresses, decision, announcement, bgp } = explanation
   if (addresses.length === 0)
@@ -27,19 +30,19 @@ export function evaluateService(explanation: Omit<Explanation, 'verdict'>, cause
   const untested = (state: string) =>
     cannotTell(`${service} ${state}; to test a connection, run clarion explain ${service} --connect.`)
   const nodes = nameSome([...new Set(announcement.owners.flatMap(({ node }) => node ?? []))])
-  const isSeen = announcement.from !== 'computed' && announcement.no === null
+  const isConfirmed = announcement.from !== 'computed' && announcement.no === null
   const but = problem === undefined ? '' : `, but ${problem}`
-  const [lacking] = explanation.unserved ?? []
-  if (lacking && ((nodes !== '' && isSeen) || bgp?.no === null))
-    return fails(`${service} is announced, but ${lacking.message} (${lacking.why}).`)
-  if (nodes !== '' && isSeen) return untested(`is announced at ${ips} by ${nodes}${but}`)
+  const [unservedIp] = explanation.unserved ?? []
+  if (unservedIp && ((nodes !== '' && isConfirmed) || bgp?.no === null))
+    return fails(`${service} is announced, but ${unservedIp.message} (${unservedIp.why}).`)
+  if (nodes !== '' && isConfirmed) return untested(`is announced at ${ips} by ${nodes}${but}`)
   if (bgp?.no === null) return untested(`is announced at ${ips} by BGP${but}`)
   const reason = cause ?? (usesLayer2(explanation) ? announcement.no : bgp?.no)?.message
   if (reason !== undefined) return fails(`${service} has ${ips}, but is not announced: ${reason}.`)
   return untested(nodes === '' ? `has ${ips}` : `should be announced at ${ips} by ${nodes}, but no speaker confirms it`)
 }
 
-/** A connection has the last word. None is opened to a Service that nobody announces. */
+/** Replaces the verdict with that of the test connection. Without `connection`, the Service fails as not announced. */
 export function withConnection(explanation: Explanation, connection: Attempt = failUnannounced(explanation)): Explanation {
   return { ...explanation, verdict: connection.verdict, connection }
 }
@@ -50,7 +53,7 @@ function failUnannounced({ service, verdict: known }: Explanation): Attempt {
   return { service, result: 'Failed', verdict, caveat: null, ports: [], place: null, ...words }
 }
 
-/** A connection whose finding has a cause takes the words of that cause, and guesses no place of its own. */
+/** Classifies the test connections. If another check explains a result, its message replaces the guess at the fault's place. */
 export function listAttempts({ sample }: Pick<Evidence, 'sample'>, found: readonly Found[]): readonly Attempt[] {
   return (ifRead(sample)?.trials ?? []).map((trial) => {
     const cause = found.find(({ kind, name }) => kind === 'connect' && name === trial.service.key)?.causes[0]
@@ -61,7 +64,7 @@ export function listAttempts({ sample }: Pick<Evidence, 'sample'>, found: readon
 const placeOf = ({ kind, why }: Found): KnownFault['place'] =>
   kind === 'lost-pods' ? 'Node' : why === 'NoEndpoints' ? 'Pod' : 'Way'
 
-/** Where one Service is the topic, a finding about that Service need not name it. */
+/** Words a finding for a report about one Service. A finding about that Service omits its name, unless it has a named reason. */
 export const describeFault = (finding: Found): string =>
   finding.is === 'service' && !finding.why ? finding.message : (joinAlike([finding])[0]?.message ?? '')
 
@@ -73,11 +76,14 @@ export interface Examination {
   readonly down: readonly string[]
   /** The number of announced Services. */
   readonly announced: number
-  /** One for each Service, up to the limit. */
+  /** The connection test of each announced Service, for at most MAX_TRIED of them. */
   readonly connections: readonly Attempt[]
 }
 
-/** `announced` is undefined if only this machine was checked. `beyondLimit` counts the Services that were too many. */
+/**
+ * Sums up a run of `doctor`. `announced` is undefined if only this machine was checked. `beyondLimit` counts the Services beyond
+ * MAX_TRIED.
+ */
 export function evaluateInstallation(
   found: readonly Found[],
   connections: readonly Attempt[],
@@ -92,15 +98,15 @@ export function evaluateInstallation(
     services: announced?.filter((key) => !tried.has(key)) ?? [],
   }
   const problems = found.filter((finding) => isProblem(finding) && finding.causes.length === 0).length
-  const ofDown = down.length === 0 ? '' : `${countOf(down.length, 'Service is', 'Services are')} down: ${nameSome(down)}. `
+  const downMessage = down.length === 0 ? '' : `${countOf(down.length, 'Service is', 'Services are')} down: ${nameSome(down)}. `
   const verdict =
     problems > 0
-      ? fails(`${ofDown}${countOf(problems, 'problem was', 'problems were')} found.`)
+      ? fails(`${downMessage}${countOf(problems, 'problem was', 'problems were')} found.`)
       : addDoubts(evaluateConnections(connections, announced, beyondLimit), found)
   return { verdict: { ...verdict, untested }, findings, down, announced: announced?.length ?? 0, connections }
 }
 
-/** It says "No problem was found" only if no connection left a doubt. */
+/** Returns the verdict of the worst test connection. It is "Works" only if none left a doubt. */
 function evaluateConnections(
   connections: readonly Attempt[],
   announced: readonly string[] | undefined,
@@ -121,7 +127,10 @@ function evaluateConnections(
   return { outcome: 'Works', message: 'No problem was found.', unproven }
 }
 
-/** A tired reader stops after the first sentence, so a failure comes first, then the doubts, and then the limits of the test. */
+/**
+ * Adds the doubts that checks have raised (`Row.doubt`). A reader may stop after the first sentence, so a failure comes first,
+ * then the doubts, and then the limits of the test.
+ */
 function addDoubts(verdict: Verdict, found: readonly Found[]): Verdict {
   const byKind = Map.groupBy(
     found.filter(({ name }) => name !== undefined),

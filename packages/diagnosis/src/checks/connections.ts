@@ -1,4 +1,4 @@
-/** One firewall breaks many Services, so attempts that ended alike share a line. */
+/** Turns the test connections to Services into findings. One firewall breaks many Services, so equal results share a line. */
 
 import { isUnread } from '../cluster/reading.ts'
 import { nameSome } from '../cluster/speaker-answers.ts'
@@ -17,8 +17,8 @@ export function checkConnections({ sample }: Evidence): readonly Finding[] {
     const state = describeState(attempt)
     return { level: levelOf(attempt), name, is: 'service', state, message, remedy, line: `${name}: ${message}`, likeness }
   })
-  const rest = `doctor tries at most ${MAX_TRIED} Services, and has left out ${nameSome(sample.others)}. To try them, name their addresses, or their namespace with -n`
-  return [...findings, ...listSparedPorts(sample), ...(sample.others.length === 0 ? [] : [skipped(rest)])]
+  const overLimitMessage = `doctor tries at most ${MAX_TRIED} Services, and has left out ${nameSome(sample.others)}. To try them, name their addresses, or their namespace with -n`
+  return [...findings, ...listSparedPorts(sample), ...(sample.others.length === 0 ? [] : [skipped(overLimitMessage)])]
 }
 
 function listSparedPorts({ trials }: Sample): readonly Finding[] {
@@ -27,9 +27,10 @@ function listSparedPorts({ trials }: Sample): readonly Finding[] {
   return ports.length === 0 ? [] : [note(`${message}. To test one Service, run clarion explain NAME --connect`)]
 }
 
+/** Builds the key by which `doctor` merges findings into one line. Services that fail in the same way get the same key. */
 function describeLikeness(trial: Trial, { place, caveat, ports, message }: Attempt): string {
   const { failure } = trial
-  const ofFailure = failure && [
+  const failureTraits = failure && [
     failure.result,
     failure.lacksPort,
     failure.comparison?.failing,
@@ -37,17 +38,20 @@ function describeLikeness(trial: Trial, { place, caveat, ports, message }: Attem
     whyUnusable(trial, failure),
   ]
   const dnsCodes = new Set(ports.flatMap(({ dnsCode }) => dnsCode ?? []))
-  const ofSubnet = [OUTSIDE_SUBNETS, ROUTED_ON_LINK].find((cause) => message.includes(cause))
-  return [place, caveat, trial.other?.is, ports.some(isErratic), ofSubnet, ofFailure, ...dnsCodes].join()
+  const subnetCause = [OUTSIDE_SUBNETS, ROUTED_ON_LINK].find((cause) => message.includes(cause))
+  return [place, caveat, trial.other?.is, ports.some(isErratic), subnetCause, failureTraits, ...dnsCodes].join()
 }
 
-/** It names no IP and no port, so that the consequences of one cause share a line. */
+/** Describes the result without an IP or a port, so that all Services that suffer from one cause share a line. */
 function describeState({ result, ports }: Attempt): string {
   if (result !== 'Reached') return result === 'Failed' ? 'connections fail' : 'not tested'
   return ports.every(isAccepted) && !ports.some(lacksReply) ? 'the connections from here worked' : 'some connections fail'
 }
 
-/** A server that hangs up may do so on purpose, and has shown that packets pass both ways. So that is only a note. */
+/**
+ * A caveat turns "ok" into a note, and a problem into a warning. A server that hangs up is no failure: it may do so on purpose,
+ * and has shown that packets pass both ways.
+ */
 function levelOf({ result, ports, caveat }: Attempt): Level {
   if (result === 'Untried') return 'skipped'
   if (ports.every((port) => isAccepted(port) && port.reply !== 'silent' && !hasWrongReply(port)))

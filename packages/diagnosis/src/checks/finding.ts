@@ -6,6 +6,7 @@
  */
 export type Level = 'ok' | 'note' | 'warning' | 'problem' | 'skipped'
 
+/** The text of a fault: what is wrong, and how to fix it. */
 export interface Words {
   readonly message: string
   readonly remedy: string
@@ -14,19 +15,24 @@ export interface Words {
 export interface Finding {
   readonly level: Level
   readonly message: string
-  /** Every problem and every warning has one. */
+  /** How to fix it. Every problem and every warning has a remedy. */
   readonly remedy: string | null
-  /** The subject. `explain` shows the findings about its Service and that Service's addresses, and the page links to the subject. */
+  /**
+   * The name of the object that the finding is about: its "subject". `explain` shows the findings about its Service and that
+   * Service's IPs, and the web page links to the subject.
+   */
   readonly name?: string
+  /** The type of the subject. */
   readonly is?: 'service' | 'node' | 'peer' | 'address'
-  /** The symptom of the subject, such as "not announced". Under a cause, `doctor` prints only this. */
+  /** The symptom, such as "not announced". If another finding explains this one, `doctor` prints it in place of the message. */
   readonly state?: string
+  /** When the symptom began, in RFC 3339. */
   readonly since?: string | null
   /** The name of the reason in docs/reference/reasons.md, if it has one. */
   readonly why?: string
-  /** It replaces "name: state: message" in the output of `doctor`. */
+  /** A complete line that `doctor` prints in place of "name: state: message". */
   readonly line?: string
-  /** Findings with the same likeness share a line, although their words differ. */
+  /** A grouping key. Findings of one row with the same level and key share a line, although their messages differ. */
   readonly likeness?: string
 }
 

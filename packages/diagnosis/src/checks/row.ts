@@ -11,41 +11,53 @@ import { excuseOutsideCluster } from './machine/kernel.ts'
 type Find = (evidence: Evidence) => readonly Finding[]
 type Headline = (problems: readonly Finding[], survey: ClusterSurvey) => string
 
-/** Says which problems of an earlier row explain a finding: all of them, none, or those with these subjects. */
+/** Says which problems of an earlier row explain a finding: all (true), none (false), or those whose `name` is in the list. */
 export type Explains = (finding: Finding, evidence: Evidence) => boolean | readonly string[]
 
-/** The page's verdict begins with the most urgent: a symptom comes before its cause. */
+/** The order of the headlines on the web page, most urgent first. An outage comes before the fault that causes it. */
 export const URGENCIES = ['imminent', 'outage', 'fault', 'risk'] as const
 
 export interface Row<Kind extends string> {
   /** The name that `doctor` prints. Scripts depend on it, and several rows may share it. */
   readonly check: string
   readonly find: Find
-  /** Its problems are failures that were seen. Those of any other row become warnings, unless they explain such a failure. */
+  /**
+   * The row's problems are observed failures. Without this flag they become warnings, unless they explain an observed failure.
+   */
   readonly isSeen?: true
-  /** The urgency of its problems, and their sentence in the page's verdict. It is left out if the page can never show one. */
+  /** The urgency of the row's problems, and their headline on the web page. Rows that the page cannot show have none. */
   readonly headline?: readonly [(typeof URGENCIES)[number], Headline]
-  /** A finding that one of these explains is listed under it, without its own fix. The first that fits counts. */
+  /**
+   * The earlier rows that can explain this row's findings. The first match counts: the finding is listed under that cause,
+   * without its own fix.
+   */
   readonly causes?: Partial<Record<Kind, Explains>>
-  /** The row is skipped after a problem of these, because it would find only their consequences. A row with `otherwise` says so. */
+  /**
+   * The row is skipped if one of these rows has a problem, because it would find only the consequences. The skip is reported if
+   * the row has `otherwise`.
+   */
   readonly needs?: readonly Kind[]
-  /** The text to show if no row of this name has found a problem so far. */
+  /** Returns the findings to add, usually an "ok", if no row with this `check` has found a problem so far. */
   readonly otherwise?: Find
-  /** Its notes and warnings about these subjects keep the verdict from being "Works". */
+  /**
+   * Words a doubt about the subjects of the row's notes and warnings. A doubt keeps the verdict of `doctor` from being "Works".
+   */
   readonly doubt?: (names: string) => string
-  /** The subjects of its problems are Services that serve no client. */
+  /** The row's problems name Services that serve no client. */
   readonly isDown?: true
-  /** Its problems can leave a Service without an IP or an owner, so `explain` may name them as the reason. */
+  /** The row's problems can leave a Service without an IP or an owner, so `explain` may name them as the reason. */
   readonly stopsServices?: true
-  /** `explain` has a section that says this in full, so it prints no note. */
+  /** `explain` has a section of its own for this topic, so it does not repeat the row's findings as notes. */
   readonly hasSection?: true
-  /** It needs only this machine, so it also runs with the account of a speaker. */
+  /** The row needs only this machine, so it also runs with the few permissions of a speaker's account. */
   readonly isLocal?: true
 }
 
+/** Returns the rows unchanged. It makes the compiler check that `causes` and `needs` name existing rows. */
 export const defineChecks = <Kind extends string>(rows: Record<Kind, Row<NoInfer<Kind>>>): Readonly<Record<Kind, Row<Kind>>> =>
   rows
 
+/** Makes a headline that counts the problems, such as "3 Services wait". */
 export const counted =
   (singular: string, many: string): Headline =>
   ({ length }) =>
@@ -53,7 +65,9 @@ export const counted =
 
 export const always: Explains = () => true
 export const sameSubject: Explains = ({ name }) => (name === undefined ? [] : [name])
+/** Explains a finding about a Service by a problem with one of that Service's IPs. */
 export const itsAddress: Explains = ({ name = '' }, { connection }) => connection.facts.services.get(name)?.ips ?? []
+/** Explains the findings whose `why` is one of these reasons. */
 export const forReason =
   (...reasons: readonly (string | undefined)[]): Explains =>
   ({ why }) =>

@@ -15,9 +15,10 @@ import type { Evidence } from '../evidence/evidence.ts'
 import { type Finding, isProblem, note, skipped } from './finding.ts'
 import { CHECKS, type CheckKind } from './table.ts'
 
+/** A finding, with the row of table.ts that produced it (`kind`) and its causes. */
 export interface Found extends Finding {
   readonly kind: CheckKind
-  /** The problems that explain it. They have no cause themselves. */
+  /** The root problems that explain this finding. They have no cause themselves. */
   readonly causes: readonly Found[]
 }
 
@@ -27,35 +28,43 @@ interface Problems {
   readonly byName: ReadonlyMap<string | undefined, readonly Found[]>
 }
 
-const isFailure = (finding: Finding, kind: CheckKind): boolean => isProblem(finding) && CHECKS[kind].isSeen === true
+const isObservedFailure = (finding: Finding, kind: CheckKind): boolean => isProblem(finding) && CHECKS[kind].isSeen === true
 
 export function runChecks(evidence: Evidence, { onlyLocal = false } = {}): readonly Found[] {
-  const found = findWithCauses(evidence, onlyLocal)
-  const explaining = new Set(found.flatMap(({ causes }) => causes))
+  const findings = findWithCauses(evidence, onlyLocal)
+  const rootCauses = new Set(findings.flatMap(({ causes }) => causes))
   const isUnproven = (finding: Found): boolean =>
-    isProblem(finding) && !isFailure(finding, finding.kind) && !explaining.has(finding)
-  return found.map((finding) => (isUnproven(finding) ? { ...finding, level: 'warning' } : finding))
+    isProblem(finding) && !isObservedFailure(finding, finding.kind) && !rootCauses.has(finding)
+  return findings.map((finding) => (isUnproven(finding) ? { ...finding, level: 'warning' } : finding))
 }
 
 function findWithCauses(evidence: Evidence, onlyLocal: boolean): readonly Found[] {
   const problems = new Map<string, Problems>()
-  const failed = new Set<string>()
+  const failedChecks = new Set<string>()
   const kinds = (Object.keys(CHECKS) as CheckKind[]).filter((kind) => !onlyLocal || CHECKS[kind].isLocal)
   return kinds.flatMap((kind) => {
     const { check, find, needs, otherwise } = CHECKS[kind]
-    const place = (finding: Finding): Found => ({ ...finding, kind, causes: findCauses(finding, kind, problems, evidence) })
-    const obstacle = needs?.find((needed) => problems.has(needed))
-    if (obstacle !== undefined)
-      return otherwise ? place(skipped(`solve the problem of the check "${CHECKS[obstacle].check}" first`)) : []
-    const found = find(evidence)
+    const addKindAndCauses = (finding: Finding): Found => ({
+      ...finding,
+      kind,
+      causes: findCauses(finding, kind, problems, evidence),
+    })
+    const failedPrerequisite = needs?.find((needed) => problems.has(needed))
+    if (failedPrerequisite !== undefined)
+      return otherwise
+        ? addKindAndCauses(skipped(`solve the problem of the check "${CHECKS[failedPrerequisite].check}" first`))
+        : []
+    const findings = find(evidence)
       .filter(({ is, name = '' }) => is !== 'service' || evidence.includes(name))
-      .map(place)
-    const all = found.filter(isProblem)
+      .map(addKindAndCauses)
+    const all = findings.filter(isProblem)
     if (all.length > 0) {
       problems.set(kind, { all, byName: Map.groupBy(all, ({ name }) => name) })
-      failed.add(check)
+      failedChecks.add(check)
     }
-    return failed.has(check) || otherwise === undefined ? found : [...found, ...otherwise(evidence).map(place)]
+    return failedChecks.has(check) || otherwise === undefined
+      ? findings
+      : [...findings, ...otherwise(evidence).map(addKindAndCauses)]
   })
 }
 
@@ -68,19 +77,21 @@ function findCauses(
   const isRemark = finding.name === undefined && finding.remedy === null
   if (isRemark || finding.level === 'skipped') return []
   for (const [earlier, explains] of Object.entries(CHECKS[kind].causes ?? {})) {
-    const known = problems.get(earlier)
-    const mayExplain = CHECKS[earlier as CheckKind].isSeen || isFailure(finding, kind)
-    const subjects = known && mayExplain && explains(finding, evidence)
+    const earlierProblems = problems.get(earlier)
+    // A mere suspicion can explain an observed failure, but not another suspicion.
+    const mayExplain = CHECKS[earlier as CheckKind].isSeen || isObservedFailure(finding, kind)
+    const subjects = earlierProblems && mayExplain && explains(finding, evidence)
     if (!subjects) continue
-    const causes = subjects === true ? known.all : subjects.flatMap((name) => known.byName.get(name) ?? [])
+    const causes = subjects === true ? earlierProblems.all : subjects.flatMap((name) => earlierProblems.byName.get(name) ?? [])
+    // A cause that has causes itself is replaced by those, so that findings stand directly under the root cause.
     if (causes[0] !== undefined) return causes[0].causes.length > 0 ? causes[0].causes : causes
   }
   return []
 }
 
-/** Each group has the findings of one kind. Those with a cause follow the group of that cause. */
-export function arrangeByCause(found: readonly Found[]): readonly (readonly Found[])[] {
-  const byCause = Map.groupBy(found, ({ causes }) => causes[0]?.kind)
+/** Groups the findings by their row, in the order for printing: a group with a cause follows the group of that cause. */
+export function arrangeByCause(findings: readonly Found[]): readonly (readonly Found[])[] {
+  const byCause = Map.groupBy(findings, ({ causes }) => causes[0]?.kind)
   const groupUnder = (cause?: CheckKind) => Map.groupBy(byCause.get(cause) ?? [], ({ kind }) => kind)
   return [...groupUnder()].flatMap(([kind, own]) => [own, ...groupUnder(kind).values()])
 }
@@ -92,17 +103,17 @@ export interface FindingLine extends Pick<Finding, 'level' | 'message' | 'remedy
   readonly cause?: string
 }
 
-export const writeLines = (found: readonly Found[]): readonly FindingLine[] => arrangeByCause(found).flatMap(joinAlike)
+export const writeLines = (findings: readonly Found[]): readonly FindingLine[] => arrangeByCause(findings).flatMap(joinAlike)
 
-function groupAlike(found: readonly Found[]): readonly (readonly Found[])[] {
+function groupAlike(findings: readonly Found[]): readonly (readonly Found[])[] {
   const likenessOf = ({ kind, level, causes, likeness, line, state, message, remedy }: Found): string =>
     causes.length > 0 ? `${kind} hence ${state ?? message}` : `${kind} ${level} ${likeness ?? line ?? [state, message, remedy]}`
-  return [...Map.groupBy(found, likenessOf).values()]
+  return [...Map.groupBy(findings, likenessOf).values()]
 }
 
 /** Findings with the same words become one line, which names their subjects. */
-export function joinAlike(found: readonly Found[]): readonly FindingLine[] {
-  return groupAlike(found).flatMap((alike) => {
+export function joinAlike(findings: readonly Found[]): readonly FindingLine[] {
+  return groupAlike(findings).flatMap((alike) => {
     const names = [...new Set(alike.flatMap(({ name }) => name ?? []))]
     return alike.slice(0, 1).map((first) => writeLine(first, names))
   })
@@ -113,13 +124,14 @@ function writeLine(
   names: readonly string[],
 ): FindingLine {
   const { check } = CHECKS[kind]
-  const seen = state && `${nameSome(names)}: ${state}`
-  const named = line === undefined && names.length > 0 ? `${nameSome(names)}: ${message}` : message
-  // Scripts know these levels: a connection under a cause has always been a note, and any other consequence a skipped check.
-  if (cause) return { check, ...(kind === 'connect' ? note : skipped)(seen ?? named), cause: CHECKS[cause.kind].check }
-  if (line === undefined && seen)
-    return { check, level, message: `${seen}${why === undefined ? '' : ` (${why})`}: ${message}`, remedy }
-  if (line === undefined) return { check, level, message: named, remedy }
+  const symptom = state && `${nameSome(names)}: ${state}`
+  const messageWithNames = line === undefined && names.length > 0 ? `${nameSome(names)}: ${message}` : message
+  // Scripts depend on these levels: under a cause, a test connection is a note, and any other finding a skipped check.
+  if (cause)
+    return { check, ...(kind === 'connect' ? note : skipped)(symptom ?? messageWithNames), cause: CHECKS[cause.kind].check }
+  if (line === undefined && symptom)
+    return { check, level, message: `${symptom}${why === undefined ? '' : ` (${why})`}: ${message}`, remedy }
+  if (line === undefined) return { check, level, message: messageWithNames, remedy }
   const likewise = names.length > 1 ? `. Likewise: ${nameSome(names.slice(1))}` : ''
   return { check, level, message: line + likewise, remedy }
 }

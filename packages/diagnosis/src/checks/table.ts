@@ -60,23 +60,29 @@ import { checkKubeRouterPeers, checkNeighbours, describeNeighbours, findOtherAll
 import { netBoxFindings } from './settings/netbox.ts'
 import { checkCalico } from './settings/shared-router.ts'
 
-const NO_SPEAKER = ['NoSpeakerAnnounces', 'NoSessionReported', 'NoSpeaker']
+const NO_SPEAKER_REASONS = ['NoSpeakerAnnounces', 'NoSessionReported', 'NoSpeaker']
 
-/** A name in an advertisement may be meant for a later pool or peer, so it counts as misspelt only if a Service lacks one. */
+/**
+ * Explains a Service's fault by an advertisement that names an unknown pool or peer. Such a name may be meant for a later object,
+ * so it counts as misspelt only if a Service lacks an advertisement or a peer.
+ */
 const byUnknownName: Explains = ({ why = '' }, { allocation }) => {
   const fault = { NoMatchingAdvertisement: 'PoolUnknown', NoPeer: 'PeerUnknown' }[why]
   return allocation.warnings.flatMap((warning) => (warning.fault === fault ? warning.object : []))
 }
 
-/** The causes of the reasons why a Service has no address or is not announced. A Service without a reason waits for the controller. */
-const OF_SERVICES = {
+/**
+ * The rows that can explain why a Service has no IP or is not announced, each with the reasons that it explains. A Service
+ * without a reason (`undefined`) waits for the controller.
+ */
+const SERVICE_CAUSES = {
   'no-leader': forReason(undefined),
   controller: forReason(undefined),
-  'gossip-key': forReason(...NO_SPEAKER),
-  speaker: forReason(...NO_SPEAKER),
-  lost: forReason(...NO_SPEAKER, 'LinksCut'),
-  link: forReason(...NO_SPEAKER, 'LinksCut'),
-  gossip: forReason(...NO_SPEAKER),
+  'gossip-key': forReason(...NO_SPEAKER_REASONS),
+  speaker: forReason(...NO_SPEAKER_REASONS),
+  lost: forReason(...NO_SPEAKER_REASONS, 'LinksCut'),
+  link: forReason(...NO_SPEAKER_REASONS, 'LinksCut'),
+  gossip: forReason(...NO_SPEAKER_REASONS),
   'held-release': forReason('MassReleaseHeld', 'IPNotAllowed'),
   configuration: forReason('PoolsUnknown', 'FactsIncomplete', 'NoSpeakerAnnounces', 'ConfigNotLoaded'),
   'frr-k8s': forReason(...NO_SESSION),
@@ -86,7 +92,7 @@ const OF_SERVICES = {
   mistake: byUnknownName,
 }
 
-/** The API server keeps calling the webhook on a dead node until Kubernetes notices the loss. */
+/** Explains a failing webhook by a controller on a dead node. The API server keeps calling it until the Node is NotReady. */
 const hasDeadController: Explains = (_, { controllers, deadNodes, connection }) =>
   ifRead(controllers)?.flatMap(({ node }) => (deadNodes.has(node) && !connection.facts.nodes.get(node)?.notReady ? node : [])) ??
   []
@@ -199,7 +205,7 @@ export const CHECKS = defineChecks({
     doubt: (names) => `A health check fails on ${names}.`,
     headline: [
       'fault',
-      (sick) => (sick.length === 1 ? `Node ${sick[0]?.name} is unhealthy` : `${sick.length} nodes are unhealthy`),
+      (problems) => (problems.length === 1 ? `Node ${problems[0]?.name} is unhealthy` : `${problems.length} nodes are unhealthy`),
     ],
   },
   unsteady: {
@@ -256,7 +262,7 @@ export const CHECKS = defineChecks({
     check: 'services',
     find: findWaiting,
     isSeen: true,
-    causes: OF_SERVICES,
+    causes: SERVICE_CAUSES,
     isDown: true,
     hasSection: true,
     headline: ['outage', counted('Service waits', 'Services wait')],
@@ -282,7 +288,7 @@ export const CHECKS = defineChecks({
     check: 'services',
     find: findRefused,
     isSeen: true,
-    causes: OF_SERVICES,
+    causes: SERVICE_CAUSES,
     hasSection: true,
     otherwise: () => [ok('no Service waits for an address')],
     headline: ['fault', counted('request is refused', 'requests are refused')],
@@ -310,7 +316,7 @@ export const CHECKS = defineChecks({
     find: findUnannounced,
     isSeen: true,
     doubt: (names) => `It is not known whether the former load balancer announces ${names}.`,
-    causes: OF_SERVICES,
+    causes: SERVICE_CAUSES,
     isDown: true,
     hasSection: true,
     headline: ['outage', counted('Service is not announced', 'Services are not announced')],

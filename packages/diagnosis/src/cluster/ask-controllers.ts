@@ -1,24 +1,24 @@
-/** The controllers' pods, each with the words of its /readyz. */
+/** Queries /readyz of the controllers' pods, through port-forwards. */
 import { text } from 'node:stream/consumers'
 import { openForwarded, type PodPort } from '@clarion/kube/forward'
 import type { ClusterConnection } from './connection.ts'
 import { DEFAULT_HEALTH_PORT } from './settings.ts'
 
-const WITHIN_MS = 3_000
-const MAX_ASKED = 5
+const READYZ_TIMEOUT_MS = 3_000
+const MAX_QUERIED_PODS = 5
 
 export interface ControllerState {
   readonly pod: string
-  /** It is empty while the pod is not scheduled. */
+  /** The pod's node. It is empty while the pod is not scheduled. */
   readonly node: string
   readonly healthPort: number
-  /** The kubelet's reason why its container does not run. */
+  /** The kubelet's reason why the container does not run, such as OOMKilled. */
   readonly stoppedBy: string | undefined
-  /** The reasons why it is not ready. They are undefined if it cannot be asked. */
+  /** The reasons why the controller is not ready. The list is empty if it is ready, and undefined if /readyz did not answer. */
   readonly missing: readonly string[] | undefined
 }
 
-/** Returns the name of the leader's pod. */
+/** Returns the name of the leader's pod, which is the Lease's holder up to the first underscore. */
 export const leaderOf = (lease: ClusterConnection['lease']): string | undefined =>
   typeof lease === 'object' ? lease.holder.split('_')[0] : undefined
 
@@ -28,26 +28,26 @@ export async function askControllers({
   installation,
 }: ClusterConnection): Promise<readonly ControllerState[]> {
   if (client === undefined) return []
-  const pods = (installation?.programs ?? []).filter(({ role }) => role === 'controller').slice(0, MAX_ASKED)
+  const pods = (installation?.programs ?? []).filter(({ role }) => role === 'controller').slice(0, MAX_QUERIED_PODS)
   return Promise.all(
     pods.map(async ({ pod, node, stoppedBy, flags }) => {
       const port = Number(flags.get('health-probe-port')) || DEFAULT_HEALTH_PORT
-      return { pod, node, stoppedBy, healthPort: port, missing: await askReadiness({ client, namespace, pod, port }) }
+      return { pod, node, stoppedBy, healthPort: port, missing: await fetchReadiness({ client, namespace, pod, port }) }
     }),
   )
 }
 
-async function askReadiness(port: PodPort): Promise<ControllerState['missing']> {
-  const end = new AbortController()
-  const timer = setTimeout(() => end.abort(), WITHIN_MS)
+async function fetchReadiness(port: PodPort): Promise<ControllerState['missing']> {
+  const abort = new AbortController()
+  const timer = setTimeout(() => abort.abort(), READYZ_TIMEOUT_MS)
   try {
-    const answer = await openForwarded(port)('/readyz', end.signal)
+    const answer = await openForwarded(port)('/readyz', abort.signal)
     if (!answer.ok) return undefined
     return answer.status === 503 ? (await text(answer.body)).trim().split('\n') : []
   } catch {
     return undefined
   } finally {
     clearTimeout(timer)
-    end.abort()
+    abort.abort()
   }
 }

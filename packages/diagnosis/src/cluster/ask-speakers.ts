@@ -1,4 +1,4 @@
-/** The speakers that a command can reach: at an API server each of them, through it; on a machine of the cluster the local one. */
+/** Sends HTTP requests to the speakers' health ports: by port-forward, by Unix sockets, or to the speaker of this machine. */
 import { get, type IncomingMessage, type RequestOptions } from 'node:http'
 import { join } from 'node:path'
 import type { SpeakerPodView } from '@clarion/core'
@@ -8,30 +8,30 @@ import { mapInBatches } from './batches.ts'
 
 /** One speaker's answer, or why there is none. */
 export interface SpeakerReply {
-  /** A node, or the address that was tried. */
+  /** The speaker's node, or for the local speaker the address that was tried. */
   readonly from: string
   readonly answer: { readonly status: number; readonly body: unknown } | { readonly failure: string }
 }
 
-/** JSON from a path of their health port. Never rejects. */
+/** Fetches JSON from one path of each speaker's health port. A failure is returned as a reply, not thrown. */
 export type AskSpeakers = (path: string) => Promise<readonly SpeakerReply[]>
 
 /** The health port of one speaker. */
 export interface SpeakerPort {
   readonly from: string
-  /** Undefined: this is the speaker of this machine, and no other can be reached. */
+  /** The speaker's pod. It is undefined for the speaker of this machine, when no other one can be reached. */
   readonly pod: string | undefined
   readonly open: OpenAnswer
 }
 
 export interface SpeakerAccess {
   readonly ask: AskSpeakers
-  /** The ports of the present pods. */
+  /** Returns the health ports of the speakers that exist now. */
   readonly speakers: () => readonly SpeakerPort[]
 }
 
-const WITHIN_MS = 5_000
-const MAX_ASKED = 100
+const REPLY_TIMEOUT_MS = 5_000
+const MAX_QUERIED_SPEAKERS = 100
 
 export interface ForwardOptions {
   readonly client: Pick<ApiClient, 'dialling'>
@@ -40,15 +40,15 @@ export interface ForwardOptions {
   readonly pods: () => Iterable<SpeakerPodView>
 }
 
-/** By port-forward: the port listens only on the loopback address. */
+/** Reaches the speakers by port-forward, because their health port listens only on the loopback address. */
 export const reachByForward = ({ pods, ...target }: ForwardOptions): SpeakerAccess =>
   reachPorts(() => Array.from(pods(), ({ name: pod, node: from }) => ({ from, pod, open: openForwarded({ ...target, pod }) })))
 
-/** The speaker of this machine. */
+/** Reaches only the speaker of this machine. */
 export const reachHere = (port: number): SpeakerAccess =>
   reachPorts(() => [{ from: `127.0.0.1:${port}`, pod: undefined, open: openLocal({ host: '127.0.0.1', port }) }])
 
-/** By a Unix socket for each node, such as `ssh -L` makes. */
+/** Reaches each speaker by the Unix socket NODE.sock in `folder`, such as `ssh -L` makes. */
 export const reachBySockets = (folder: string, pods: ForwardOptions['pods']): SpeakerAccess =>
   reachPorts(() =>
     Array.from(pods(), ({ name: pod, node: from }) => {
@@ -56,13 +56,13 @@ export const reachBySockets = (folder: string, pods: ForwardOptions['pods']): Sp
     }),
   )
 
-/** With many speakers, `ask` sends a request only to the first ones by node. */
-export function reachPorts(speakers: SpeakerAccess['speakers'], withinMs = WITHIN_MS): SpeakerAccess {
+/** In a large cluster, `ask` queries only the first MAX_QUERIED_SPEAKERS, in the order of their nodes' names. */
+export function reachPorts(speakers: SpeakerAccess['speakers'], withinMs = REPLY_TIMEOUT_MS): SpeakerAccess {
   const ask: AskSpeakers = async (path) => {
-    const asked = speakers()
+    const ports = speakers()
       .toSorted((a, b) => (a.from < b.from ? -1 : 1))
-      .slice(0, MAX_ASKED)
-    return await mapInBatches(asked, async ({ from, open }): Promise<SpeakerReply> => {
+      .slice(0, MAX_QUERIED_SPEAKERS)
+    return await mapInBatches(ports, async ({ from, open }): Promise<SpeakerReply> => {
       const answer = await readJsonAnswer(open, path, withinMs)
       return { from, answer: answer.ok ? answer : { failure: answer.message } }
     })

@@ -1,13 +1,13 @@
-const AT_ONCE = 16
+const BATCH_SIZE = 16
 
-/** Does the work for a few items at a time, and begins no further ones after `stop`. */
+/** Maps the items in order, with one batch running at a time. Once `stop` is aborted, it begins no further batch. */
 export async function mapInBatches<T, R>(
   items: readonly T[],
   work: (item: T) => Promise<R>,
   stop?: AbortSignal,
 ): Promise<readonly R[]> {
   const results: R[] = []
-  for (let i = 0; i < items.length && !stop?.aborted; i += AT_ONCE)
-    results.push(...(await Promise.all(items.slice(i, i + AT_ONCE).map((item) => work(item)))))
+  for (let i = 0; i < items.length && !stop?.aborted; i += BATCH_SIZE)
+    results.push(...(await Promise.all(items.slice(i, i + BATCH_SIZE).map((item) => work(item)))))
   return results
 }

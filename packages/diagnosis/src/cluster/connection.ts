@@ -1,4 +1,4 @@
-/** The cluster for a command: read once, never written. */
+/** Reads a snapshot of the cluster for a command, from an API server or from a folder of manifests. It writes nothing. */
 
 import { stat } from 'node:fs/promises'
 import type { ClusterFacts, Unread } from '@clarion/cluster'
@@ -13,26 +13,27 @@ import { adviseOnMissingCrd } from './missing-crd.ts'
 import type { ClusterOptions, Settings } from './settings.ts'
 
 export interface ClusterConnection extends SpeakerAccess {
-  /** Its name in sentences. */
+  /** How messages refer to the source: "the cluster" or "folder PATH". */
   readonly name: string
   /** Clarion's namespace. */
   readonly namespace: string
   readonly facts: ClusterFacts
-  /** Kinds that may not be read, or do not exist. */
+  /** The kinds that could not be listed, each with the reason. */
   readonly unread: ReadonlyMap<string, Unread>
-  /** Sentences about kinds and fields of a folder that no program reads. An API server refuses or drops them. */
+  /** Messages about unknown kinds and fields in a folder's manifests. An API server would refuse or drop them. */
   readonly unknownNames: readonly string[]
-  /** The leader of the controllers. Undefined: a folder has none, or the Lease may not be read. */
+  /** The Lease of the controllers' leader election. It is undefined for a folder, and if the Lease cannot be read. */
   readonly lease: LeaseView | 'absent' | undefined
+  /** The client is undefined for a folder. */
   readonly client: ApiClient | undefined
-  /** A folder has none. */
+  /** The pods of the controller and the speakers. It is undefined for a folder. */
   readonly installation?: Installation
   /** The flags of the installation, unless the user has given others. */
   readonly settings: Settings
   close(): void
 }
 
-/** Without these no address can be explained. */
+/** The kinds from which the controller decides. If one cannot be listed, no Service's IP can be explained. */
 export const NEEDED: readonly WatchedKind[] = [
   'Service',
   'IPAddressPool',
@@ -42,12 +43,12 @@ export const NEEDED: readonly WatchedKind[] = [
   'AddressQuota',
   'Namespace',
 ]
-const FOR_ANNOUNCING: readonly WatchedKind[] = ['EndpointSlice', 'Node', 'Pod', 'ServiceL2Status']
-/** Networks that pools had better not contain. */
-const OF_CLUSTER: readonly WatchedKind[] = ['ServiceCIDR']
-/** Every command reads these. */
-export const KINDS_OF_ALL = [...NEEDED, ...FOR_ANNOUNCING, ...OF_CLUSTER]
-const LEASE_WITHIN = 30_000 // ms
+const ANNOUNCEMENT_KINDS: readonly WatchedKind[] = ['EndpointSlice', 'Node', 'Pod', 'ServiceL2Status']
+/** The kinds that describe the cluster's own networks, which a pool should not overlap. */
+const CLUSTER_NETWORK_KINDS: readonly WatchedKind[] = ['ServiceCIDR']
+/** The kinds that `connectCluster` lists for every command. */
+export const KINDS_OF_ALL = [...NEEDED, ...ANNOUNCEMENT_KINDS, ...CLUSTER_NETWORK_KINDS]
+const LEASE_TIMEOUT_MS = 30_000
 
 /** Returns a needed kind that the user may not list. */
 export const findForbidden = ({ unread }: ClusterConnection): Unread | undefined =>
@@ -64,7 +65,7 @@ export function findContextNamespace({ client, namespace }: ClusterConnection): 
 
 /** Further kinds that one command needs. */
 export interface KindsToRead {
-  /** Kinds that are read too. */
+  /** Kinds to list in addition to KINDS_OF_ALL. */
   readonly also?: readonly WatchedKind[]
   /** Kinds that the server may not have. */
   readonly mayMiss?: readonly WatchedKind[]
@@ -79,7 +80,10 @@ export async function connectCluster(options: ClusterOptions, reading: KindsToRe
   return { ...(await connectFolder(path, { ...options, ...settings })), settings, unknownNames: await unknownNamesIn(path) }
 }
 
-/** If the namespace of -n has no pool and another one has, -n names the namespace of Services. */
+/**
+ * Finds Clarion's namespace in a folder. If the namespace of -n has no pool and another one has, that other one is Clarion's, and
+ * -n selects Services.
+ */
 export async function locateInFolder(path: string, options: ClusterOptions): Promise<Settings> {
   if (!mayNameServices(options)) return options
   const { facts } = await connectFolder(path, options)
@@ -87,33 +91,33 @@ export async function locateInFolder(path: string, options: ClusterOptions): Pro
   return other === undefined ? options : { ...options, namespace: other, serviceNamespace: scopeOf(options) }
 }
 
-/** Those of Services are in their views. */
+/** Lists the unknown kinds and fields in a folder. Services are left out, because each ServiceView reports its own. */
 async function unknownNamesIn(path: string): Promise<readonly string[]> {
   const { objects } = objectsOf(await readFiles([path]))
   return objects.filter((object) => !(isPlainObject(object) && object.kind === 'Service')).flatMap(unknownIn)
 }
 
-/** Files, folders, and `-` for standard input. */
+/** Reads manifests from files and folders. The path `-` means standard input. */
 export async function readFiles(paths: readonly string[]): Promise<Sources> {
   return readSources(paths).catch((error: NodeJS.ErrnoException) => {
     throw new CommandRefused(`${error.path ?? paths.join(', ')} cannot be read: ${error.message}.`)
   })
 }
 
-/** Without sockets, a folder has only the speaker of this machine. */
+/** With a folder of manifests, speakers are reached by Unix sockets if the user names them, or else only on this machine. */
 export const reachFolderSpeakers = (
   { speakerSockets, healthPort }: ClusterOptions,
   pods: () => Iterable<SpeakerPodView>,
 ): SpeakerAccess => (speakerSockets === undefined ? reachHere(healthPort) : reachBySockets(speakerSockets, pods))
 
-/** Calls `read` if the path is a folder, and turns each failure into a sentence. */
+/** Calls `read` if the path is a folder, and turns each failure into a CommandRefused. */
 export async function readFolder<T>(path: string, read: () => Promise<T>): Promise<T> {
-  const cannot = (why: string) => new CommandRefused(`The folder ${path} cannot be read: ${why}.`)
-  const there = await stat(path).catch(() => undefined)
-  if (there === undefined) throw cannot('it is not there')
-  if (!there.isDirectory()) throw cannot('it is a file')
+  const refusal = (why: string) => new CommandRefused(`The folder ${path} cannot be read: ${why}.`)
+  const stats = await stat(path).catch(() => undefined)
+  if (stats === undefined) throw refusal('it is not there')
+  if (!stats.isDirectory()) throw refusal('it is a file')
   return read().catch((error: unknown) => {
-    throw cannot(error instanceof Error ? error.message : String(error))
+    throw refusal(error instanceof Error ? error.message : String(error))
   })
 }
 
@@ -134,7 +138,7 @@ export async function connectFolder(path: string, options: ClusterOptions): Prom
   }
 }
 
-/** A command that follows the cluster must notice a dead server soon. All others are patient. */
+/** Creates the API client. A command that watches (`follows`) must notice a dead server soon. Other commands wait longer. */
 export function connectClient({ kubeconfig, context }: ClusterOptions, { follows = false } = {}): Promise<ApiClient> {
   const userAgent = `clarion-cli/${VERSION}`
   return connectApi({ kubeconfig, context, env: process.env, interactive: true, isPatient: !follows, userAgent }).catch(
@@ -184,7 +188,7 @@ function refuseCluster(error: unknown): never {
   throw new CommandRefused(`No cluster can be found: ${why}.${remedy}`)
 }
 
-/** One sentence, with the remedy. */
+/** Tells the user why a kind could not be listed, and the fix if there is one. */
 export function whyUnread({ unread: kind, why, message }: Unread, installation?: Installation): string {
   switch (why) {
     case 'Forbidden':
@@ -199,14 +203,18 @@ export function whyUnread({ unread: kind, why, message }: Unread, installation?:
   }
 }
 
-/** Says what a diagnosis lacks. BGP objects have a sentence of their own, and old API servers have no ServiceCIDR. */
+/**
+ * Returns a message for each thing that could not be read. BGP kinds are left to `whyUnchecked`. A missing ServiceCIDR is normal
+ * on old API servers.
+ */
 export function listUnread({ unread, installation }: ClusterConnection): readonly string[] {
-  const isNamed = ({ unread: kind, why }: Unread): boolean => !isBgpKind(kind) && !(why === 'Missing' && kind === 'ServiceCIDR')
-  const ofKinds = [...unread.values()].filter(isNamed).map((failure) => whyUnread(failure, installation))
-  return [whyAssumed(installation) ?? [], ofKinds].flat()
+  const isWorthReporting = ({ unread: kind, why }: Unread): boolean =>
+    !isBgpKind(kind) && !(why === 'Missing' && kind === 'ServiceCIDR')
+  const kindMessages = [...unread.values()].filter(isWorthReporting).map((failure) => whyUnread(failure, installation))
+  return [whyAssumed(installation) ?? [], kindMessages].flat()
 }
 
-/** In a pod the command has the pod's account; outside, people mostly have rights of their own. */
+/** Names the ServiceAccount if one was refused, as in a pod. The user's own kubeconfig then probably has more permissions. */
 function mayNotList(kind: string, message: string): string {
   const account = /"system:serviceaccount:([^"]+)"/.exec(message)?.[1]
   if (account === undefined) return `You may not list ${kind} objects`
@@ -216,6 +224,6 @@ function mayNotList(kind: string, message: string): string {
 async function readLease(client: ApiClient, namespace: string, lbClass: string | undefined): Promise<ClusterConnection['lease']> {
   const name = leaseName(lbClass ?? '')
   const requestLease = leasePort({ client, namespace, name, wallNow: Date.now, onTrouble() {} })
-  const answer = await requestLease({ do: 'read' }, LEASE_WITHIN)
+  const answer = await requestLease({ do: 'read' }, LEASE_TIMEOUT_MS)
   return 'lease' in answer ? answer.lease : undefined
 }

@@ -1,4 +1,4 @@
-/** This machine as a client: its addresses, its connections and its datagrams. */
+/** Opens TCP connections and sends UDP datagrams from this machine, and lists its addresses. */
 import { createSocket } from 'node:dgram'
 import { connect, type Socket } from 'node:net'
 import { networkInterfaces } from 'node:os'
@@ -6,7 +6,7 @@ import { type Cidr, familyOf, type Ip, parseCidr, parseIp } from '@clarion/inet'
 import { GOSSIP_PORT } from './gossip-ports.ts'
 
 const KUBELET_PORT = 10_250
-/** TCP repeats a lost SYN after one second. */
+/** The timeout of a TCP handshake. It leaves room for one repeated SYN, which TCP sends after a second. */
 export const DIAL_WITHIN_MS = 1_300
 
 export type DialResult = 'accepted' | 'refused' | 'timed out' | 'unreachable'
@@ -25,7 +25,7 @@ export async function dial(
     socket.on('connect', () => resolve('accepted'))
     // A server that hangs up at once can reset the connection before this process has seen it open.
     socket.on('error', (error: NodeJS.ErrnoException) => resolve(error.code === 'ECONNRESET' ? 'accepted' : describeError(error)))
-    // After a pause of this process timers run first, so the socket gets one more turn.
+    // After a stall of this process, timers run before I/O. setImmediate lets a handshake that finished meanwhile win.
     socket.on('timeout', () => setImmediate(resolve, 'timed out'))
   })
   if (result === 'accepted') await talk?.(socket)
@@ -35,10 +35,10 @@ export async function dial(
 
 /** Tries the gossip port of a node, and then that of its kubelet. Returns the better result. */
 export async function dialNode(node: { readonly ip: Ip; readonly gossipPort?: number | undefined }): Promise<DialResult> {
-  const ofGossip = await dial(node.ip, node.gossipPort ?? GOSSIP_PORT, DIAL_WITHIN_MS)
-  if (ofGossip === 'accepted') return ofGossip
-  const ofKubelet = await dial(node.ip, KUBELET_PORT, DIAL_WITHIN_MS)
-  return ofKubelet === 'accepted' || ofKubelet === 'refused' ? ofKubelet : ofGossip
+  const gossipResult = await dial(node.ip, node.gossipPort ?? GOSSIP_PORT, DIAL_WITHIN_MS)
+  if (gossipResult === 'accepted') return gossipResult
+  const kubeletResult = await dial(node.ip, KUBELET_PORT, DIAL_WITHIN_MS)
+  return kubeletResult === 'accepted' || kubeletResult === 'refused' ? kubeletResult : gossipResult
 }
 
 export interface OwnAddress {
@@ -46,7 +46,7 @@ export interface OwnAddress {
   readonly subnet: Cidr
 }
 
-/** Each IPv6 link has an address that begins with fe80, also on a machine without IPv6. */
+/** Lists this machine's addresses, without loopback and link-local ones: even a machine without IPv6 routes has fe80::. */
 export function listOwnAddresses(): readonly OwnAddress[] {
   return Object.values(networkInterfaces()).flatMap((addresses = []) =>
     addresses.flatMap(({ address, cidr, internal }) => {
@@ -73,7 +73,7 @@ export function sendDatagram(
       onReply?.(reply)
       resolve('accepted')
     })
-    // A callback of connect would be called without a route too.
+    // This uses the event, because a callback of `connect` would also be called if there is no route.
     socket.on('connect', () => {
       socket.send(bytes)
       timers.push(setInterval(() => socket.send(bytes), 1_000))

@@ -1,4 +1,4 @@
-/** The cluster for a command that keeps running: followed, never written. */
+/** Watches the cluster, or a folder of manifests, for a command that keeps running. It writes nothing. */
 
 import type { Change } from '@clarion/cluster'
 import { followFolder } from '@clarion/folder'
@@ -19,15 +19,17 @@ import { followLease } from './follow-lease.ts'
 import { backsUpServices, locateInstallation } from './installation.ts'
 import type { ClusterOptions } from './settings.ts'
 
-/** Its fields always have the present state. A kind that may not be listed is no refusal: it stands in `unread`. */
+/**
+ * A connection whose fields stay up to date. A kind that may not be listed appears in `unread`, and does not fail the command.
+ */
 export interface LiveConnection extends ClusterConnection {
   /** The context, server or folder: it tells this cluster from the user's others. */
   readonly place: string
   /** The kinds that are listed every 10 s, because they may not be watched. */
   readonly polled: ReadonlySet<string>
-  /** A sentence that says why the API server does not answer. The facts are the last known ones then. */
+  /** Why the API server does not answer, or undefined while it does. Meanwhile `facts` keeps the last known state. */
   readonly away: string | undefined
-  /** The last answer of the API server, in milliseconds since the epoch. */
+  /** When the API server last answered, in milliseconds since the epoch. */
   readonly answeredAt?: number
 }
 
@@ -42,10 +44,10 @@ export function followCluster(options: ClusterOptions, onChange: OnChange): Prom
 async function followManifests(path: string, options: ClusterOptions, onChange: OnChange): Promise<LiveConnection> {
   const settings = await locateInFolder(path, options)
   const { namespace, speakerLabels: speakerSelector } = settings
-  const followed = await readFolder(path, () => followFolder({ path, namespace, speakerSelector }, onChange))
+  const watch = await readFolder(path, () => followFolder({ path, namespace, speakerSelector }, onChange))
   return {
-    ...followed,
-    ...reachFolderSpeakers(options, () => followed.facts.speakers.values()),
+    ...watch,
+    ...reachFolderSpeakers(options, () => watch.facts.speakers.values()),
     name: `folder ${path}`,
     namespace,
     place: path,
@@ -59,24 +61,24 @@ async function followManifests(path: string, options: ClusterOptions, onChange: 
 
 async function followApiServer(options: ClusterOptions, onChange: OnChange): Promise<LiveConnection> {
   const client = await connectClient(options, { follows: true })
-  const parts: { close(): void }[] = [client]
+  const resources: { close(): void }[] = [client]
   const close = () => {
-    for (const part of parts.toReversed()) part.close()
+    for (const resource of resources.toReversed()) resource.close()
   }
   try {
     const { installation, settings } = await locateInstallation(client, options)
     const { namespace, speakerLabels: speakerSelector, healthPort: port } = settings
     const leader = await followLease(client, settings, systemClock, () => onChange({ kind: 'health' }))
-    parts.push(leader)
+    resources.push(leader)
     if (leader.away !== undefined) throw new CommandRefused(leader.away)
     const kinds = [...KINDS_OF_ALL, ...BGP_KINDS, 'ConfigurationState' as const]
-    const reading = { client, kinds, namespace, speakerSelector, backsUpServices: backsUpServices(installation) }
-    const followed = await followApi(reading, onChange)
-    parts.push(followed)
-    leader.onReturn = followed.relist
+    const watchOptions = { client, kinds, namespace, speakerSelector, backsUpServices: backsUpServices(installation) }
+    const watch = await followApi(watchOptions, onChange)
+    resources.push(watch)
+    leader.onReturn = watch.relist
     return {
-      ...followed,
-      ...reachByForward({ client, namespace, port, pods: () => followed.facts.speakers.values() }),
+      ...watch,
+      ...reachByForward({ client, namespace, port, pods: () => watch.facts.speakers.values() }),
       name: 'the cluster',
       place: client.context ?? new URL((await client.dialling('')).url).host,
       namespace,
@@ -91,8 +93,8 @@ async function followApiServer(options: ClusterOptions, onChange: OnChange): Pro
         return leader.answeredAt
       },
       get away() {
-        // A broken watch tells it sooner than the next request for the Lease.
-        const services = followed.unread.get('Service')
+        // A broken watch of Services shows an outage sooner than the next request for the Lease.
+        const services = watch.unread.get('Service')
         return leader.away ?? (services?.why === 'Unavailable' ? whyUnread(services) : undefined)
       },
       close,

@@ -13,24 +13,29 @@ import type { Settings } from './settings.ts'
 
 const READ_EVERY_MS = 3_000
 const ANSWER_WITHIN_MS = 6_000
-/** A request's own limit begins only when it has its turn, so this one counts from the call. */
+/**
+ * A read is reported as overdue after this time. ANSWER_WITHIN_MS is not enough: it does not cover the wait before a request is
+ * sent.
+ */
 const OVERDUE_MS = 10_000
 const CONFIRM_EVERY_MS = 300
 
-/** A standby has taken the Lease by then. */
+/** How long a Lease may go without a renewal. By then, a standby controller would have taken it over. */
 const expiresAfterMs = ({ seconds }: LeaseView): number => 1_000 * (Math.min(seconds, LEAD_TIMES.longest) + LEAD_TIMES.shortest)
 
 export interface FollowedLease {
-  /** A Lease that has expired has no holder here. */
+  /** The Lease as last read. If it has expired, `holder` is empty. */
   lease: ClusterConnection['lease']
+  /** Why the API server does not answer, or undefined while it does. */
   away: string | undefined
+  /** When the API server last answered, in milliseconds since the epoch. */
   answeredAt: number
   /** It is called when the API server answers again, after a failure or a long pause. */
   onReturn?: () => void
   close(): void
 }
 
-/** Resolves after the first answer or failure. A renewal is no change. */
+/** Starts polling, and resolves after the first answer or failure. `onChange` is called when the holder or `away` changes. */
 export async function followLease(
   client: Pick<ApiClient, 'request'>,
   { namespace, lbClass = '' }: Pick<Settings, 'namespace'> & Partial<Settings>,
@@ -49,8 +54,8 @@ export async function followLease(
       cancel()
     },
   }
-  const request = async (asked: ApiRequest) => {
-    const answer = await client.request(asked)
+  const request = async (apiRequest: ApiRequest) => {
+    const answer = await client.request(apiRequest)
     // The watches may have died while this machine slept. Only the wall clock counts that time.
     const wasAway = followed.away !== undefined || Date.now() - followed.answeredAt > READ_EVERY_MS + ANSWER_WITHIN_MS
     followed.away = whyAway(answer)
@@ -61,13 +66,13 @@ export async function followLease(
   }
   const requestLease = leasePort({ client: { request }, namespace, name: leaseName(lbClass), wallNow: Date.now, onTrouble() {} })
 
-  function expire(lease: FollowedLease['lease']): FollowedLease['lease'] {
+  function clearHolderIfExpired(lease: FollowedLease['lease']): FollowedLease['lease'] {
     if (typeof lease !== 'object') return lease
     if (lease.version !== renewal.version) renewal = { version: lease.version, seenAt: clock.now() }
     return clock.now() - renewal.seenAt > expiresAfterMs(lease) ? { ...lease, holder: '' } : lease
   }
 
-  async function read(): Promise<void> {
+  async function poll(): Promise<void> {
     let before = summarize(followed)
     cancel = clock.after(OVERDUE_MS, () => {
       followed.away ??= 'The API server does not answer, or your login has not finished.'
@@ -76,18 +81,19 @@ export async function followLease(
     })
     const answer = await requestLease({ do: 'read' }, ANSWER_WITHIN_MS).finally(cancel)
     if (isClosed) return
-    followed.lease = 'lease' in answer ? expire(answer.lease) : undefined
-    cancel = clock.after(READ_EVERY_MS, read)
+    followed.lease = 'lease' in answer ? clearHolderIfExpired(answer.lease) : undefined
+    cancel = clock.after(READ_EVERY_MS, poll)
     if (summarize(followed) !== before) onChange()
   }
 
-  await read()
+  await poll()
   return followed
 }
 
 /**
- * Waits for one renewal, because the times in a Lease come from another clock. A Lease that expires meanwhile has no holder. There is no
- * need to wait if the holder is ready, and our own clock agrees that it has just renewed.
+ * Checks that the Lease's holder is alive, by waiting for one renewal. The times in the Lease would not prove it, because they
+ * come from another clock. A Lease that expires meanwhile is returned without a holder. The wait is skipped if the holder is
+ * ready, and our own clock agrees that it has just renewed.
  */
 export async function confirmLease(
   { client, lease, namespace, settings: { lbClass = '' } }: ClusterConnection,
@@ -95,8 +101,8 @@ export async function confirmLease(
 ): Promise<ClusterConnection['lease']> {
   if (client === undefined || typeof lease !== 'object' || lease.holder === '') return lease
   let renewedAt = Number.NaN
-  const request = async (asked: ApiRequest) => {
-    const answer = await client.request(asked)
+  const request = async (apiRequest: ApiRequest) => {
+    const answer = await client.request(apiRequest)
     if (answer.ok) renewedAt = Date.parse(textAt(answer.body, 'spec', 'renewTime') ?? '')
     return answer
   }

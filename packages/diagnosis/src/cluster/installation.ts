@@ -12,28 +12,31 @@ import { type ClusterOptions, type Settings, USUAL_NAMESPACE } from './settings.
 export interface InstalledProgram {
   readonly role: 'controller' | 'speaker'
   readonly pod: string
-  /** It is empty while the pod is not scheduled. */
+  /** The pod's node. It is empty while the pod is not scheduled. */
   readonly node: string
-  /** The kubelet's reason why its container does not run. */
+  /** The kubelet's reason why the container does not run, such as OOMKilled. */
   readonly stoppedBy: string | undefined
   readonly image: string
   readonly isClarion: boolean
   readonly namespace: string
   readonly lbClass: string | undefined
   readonly labels: Readonly<Record<string, string>>
-  /** By name without dashes. A flag without a value has `true`. */
+  /** The command-line flags, by name without leading dashes. A flag without a value has "true". */
   readonly flags: ReadonlyMap<string, string>
-  /** The variables whose values stand in the pod. */
+  /** The environment variables that have a literal `value` in the pod's spec. */
   readonly env: ReadonlyMap<string, string>
 }
 
 export interface Installation {
   readonly programs: readonly InstalledProgram[]
-  /** False: no program was found, and some pods could not be listed. */
+  /** It is false if pods could not be listed, so that an empty `programs` proves nothing. */
   readonly isKnown: boolean
 }
 
-/** Without the pods, a command works with the default namespace and class, and would take another installation for an empty one. */
+/**
+ * Returns a warning if the installation's pods cannot be listed. A command then assumes the default namespace and class, so an
+ * installation with other settings would look empty.
+ */
 export const whyAssumed = (installation: Installation | undefined): string | undefined =>
   installation?.isKnown === false
     ? 'the pods of the installation cannot be listed, so name its namespace and class with --namespace and --lb-class'
@@ -68,23 +71,26 @@ export async function locateInstallation(
   client: Client,
   options: ClusterOptions,
 ): Promise<{ readonly installation: Installation; readonly settings: Settings }> {
-  const locate = async (given: ClusterOptions) => {
-    const installation = await findInstallation(client, given)
-    return { installation, settings: settingsOf(installation, given) }
+  const locate = async (searchOptions: ClusterOptions) => {
+    const installation = await findInstallation(client, searchOptions)
+    return { installation, settings: settingsOf(installation, searchOptions) }
   }
-  const isThere = async ({ installation, settings }: Awaited<ReturnType<typeof locate>>) =>
+  const isInstalled = async ({ installation, settings }: Awaited<ReturnType<typeof locate>>) =>
     installation.programs.length > 0 || (await hasPools(client, settings.namespace))
-  const named = await locate(options)
-  if (!mayNameServices(options) || (await isThere(named))) return named
+  const asNamed = await locate(options)
+  if (!mayNameServices(options) || (await isInstalled(asNamed))) return asNamed
   const given = new Set([...options.given].filter((name) => name !== 'namespace'))
-  const usual = await locate({ ...options, namespace: USUAL_NAMESPACE, given })
-  return (await isThere(usual)) ? { ...usual, settings: { ...usual.settings, serviceNamespace: scopeOf(options) } } : named
+  const withoutNamespace = await locate({ ...options, namespace: USUAL_NAMESPACE, given })
+  return (await isInstalled(withoutNamespace))
+    ? { ...withoutNamespace, settings: { ...withoutNamespace.settings, serviceNamespace: scopeOf(options) } }
+    : asNamed
 }
 
+/** Whether the user gave -n to a command for which it can mean the namespace of Services, instead of Clarion's. */
 export const mayNameServices = ({ acceptsServiceNamespace, given }: ClusterOptions): boolean =>
   acceptsServiceNamespace === true && given.has('namespace')
 
-/** As in kubectl, -A wins over -n. */
+/** Returns the namespace whose Services are shown, or undefined for all. As in kubectl, -A wins over -n. */
 export const scopeOf = ({ allNamespaces, namespace }: ClusterOptions): string | undefined =>
   allNamespaces ? undefined : namespace
 
@@ -95,22 +101,23 @@ async function hasPools(client: Client, namespace: string): Promise<boolean> {
 
 /** Looks in the namespace of the options first. Other namespaces are searched only if the user named none. */
 async function findInstallation(client: Client, options: ClusterOptions): Promise<Installation> {
-  const fits = ({ lbClass }: InstalledProgram) => !options.given.has('lbClass') || lbClass === options.lbClass
-  const near = await listPrograms(client, options.namespace)
-  const found = near?.some(fits) || options.given.has('namespace') ? near : await listPrograms(client)
+  const hasWantedClass = ({ lbClass }: InstalledProgram) => !options.given.has('lbClass') || lbClass === options.lbClass
+  const inNamespace = await listPrograms(client, options.namespace)
+  const listed = inNamespace?.some(hasWantedClass) || options.given.has('namespace') ? inNamespace : await listPrograms(client)
   // With a class that no installation has, the user asks what a change of the class would do.
-  const candidates = found?.some(fits) ? found.filter(fits) : (found ?? [])
-  const byOptions = Map.groupBy(candidates, optionsOf)
+  const candidates = listed?.some(hasWantedClass) ? listed.filter(hasWantedClass) : (listed ?? [])
+  const byOptions = Map.groupBy(candidates, formatOptions)
   const isChosen = byOptions.size <= 1 || (options.given.has('namespace') && options.given.has('lbClass'))
-  const programs = isChosen ? candidates : byOptions.get(optionsOf(options))
-  if (programs !== undefined) return { programs, isKnown: found !== undefined }
+  const programs = isChosen ? candidates : byOptions.get(formatOptions(options))
+  if (programs !== undefined) return { programs, isKnown: listed !== undefined }
   throw new CommandRefused(`There are several installations. Choose one: ${[...byOptions.keys()].sort().join(', or ')}.`)
 }
 
-function optionsOf({ namespace, lbClass }: Pick<Settings, 'namespace' | 'lbClass'>): string {
+function formatOptions({ namespace, lbClass }: Pick<Settings, 'namespace' | 'lbClass'>): string {
   return `--namespace ${namespace}${lbClass === undefined ? '' : ` --lb-class ${lbClass}`}`
 }
 
+/** Lists the controllers and speakers in one namespace, or in all. Returns undefined if pods cannot be listed. */
 export async function listPrograms(client: Client, namespace?: string): Promise<readonly InstalledProgram[] | undefined> {
   const path = pathOf('Pod', namespace && encodeURIComponent(namespace))
   const programs: InstalledProgram[] = []
@@ -132,19 +139,22 @@ export function findRole(podOrTemplate: unknown): string | undefined {
   return ['controller', 'speaker', 'netbox'].find((role) => COMPONENT_LABELS.some((label) => labels[label] === role))
 }
 
-/** Other projects have pods with these labels too. An evicted pod may have flags that were changed long ago. */
+/**
+ * Parses a pod of MetalLB or Clarion. It skips pods of other projects, which use the same component labels, and ended pods,
+ * because an evicted pod may have flags that were changed long ago.
+ */
 function viewProgram({ metadata, spec, status }: z.output<typeof pod>, label: string): InstalledProgram | undefined {
   const main =
     spec.containers.find((container) => container.name === metadata.labels[label] && isProgram(container)) ??
     spec.containers.find(isProgram)
   if (main === undefined || status.phase === 'Failed' || status.phase === 'Succeeded') return undefined
   const { isClarion, flags, env } = viewContainer(main)
-  const seen = status.containerStatuses?.find(({ name }) => name === main.name)
+  const mainStatus = status.containerStatuses?.find(({ name }) => name === main.name)
   return {
     role: metadata.labels[label] === 'speaker' ? 'speaker' : 'controller',
     pod: metadata.name,
     node: spec.nodeName,
-    stoppedBy: seen && whyStopped(seen),
+    stoppedBy: mainStatus && whyStopped(mainStatus),
     image: main.image,
     isClarion,
     namespace: metadata.namespace,
@@ -164,6 +174,7 @@ export const isProgram = (container: Container): boolean =>
 
 export function viewContainer(main: Container): Pick<InstalledProgram, 'isClarion' | 'flags' | 'env'> {
   const env = new Map(main.env.flatMap(({ name, value }) => (value === undefined ? [] : [[name, value] as const])))
+  // As in the kubelet, $(NAME) in an argument stands for an environment variable.
   const expand = (word: string) => word.replace(/\$\((\w+)\)/g, (all, name: string) => env.get(name) ?? all)
   const flags = parseGoFlags([...main.command, ...main.args].map(expand))
   return { isClarion: hasVariable(main, 'CLARION_') || main.image.includes('clarion'), flags, env }
@@ -199,10 +210,11 @@ export function backsUpServices({ programs }: Installation): boolean {
   return !programs.some(({ flags }) => /^(0|f|false)$/i.test(flags.get('backup-annotation') ?? ''))
 }
 
-/** Speakers without gossip have no selector of their own. */
+/** Returns the label selector of the speakers' pods: the one for gossip, or without gossip their component label. */
 function selectorOf({ flags, env, labels }: InstalledProgram): string {
   const byComponent = `${COMPONENT_LABELS.find((label) => labels[label] === 'speaker')}=speaker`
   return flags.get('ml-labels') || env.get('METALLB_ML_LABELS') || byComponent
 }
 
+/** This type compiles only if the schema above agrees with Kubernetes' own type. */
 export type Misfits = [Fits<MisfitsOf<typeof pod, V1Pod>>]

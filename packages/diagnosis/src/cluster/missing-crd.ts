@@ -1,10 +1,13 @@
 import type { WatchedKind } from '@clarion/kinds'
 import type { InstalledProgram } from './installation.ts'
 
-/** MetalLB has these since 0.13. Earlier versions read a ConfigMap. */
+/** MetalLB has these CRDs since 0.13. Earlier versions read a ConfigMap. */
 const KINDS_OF_METALLB: readonly WatchedKind[] = ['IPAddressPool', 'L2Advertisement']
 
-/** The fix depends on what runs, because Clarion's manifest brings the CRDs, but also replaces the pods of a MetalLB. */
+/**
+ * Returns the fix for a missing CRD. It depends on what runs: Clarion's manifest brings the CRDs, but also replaces MetalLB's
+ * pods.
+ */
 export function adviseOnMissingCrd(kind: WatchedKind, programs: readonly Pick<InstalledProgram, 'isClarion'>[] = []): string {
   if (programs.length === 0)
     return 'if MetalLB runs here, follow docs/from-metallb.md; otherwise install Clarion with its CRDs (docs/install.md)'

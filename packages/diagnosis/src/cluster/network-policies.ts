@@ -32,7 +32,7 @@ type Match = 'yes' | 'perhaps' | 'no'
 
 export interface Policy {
   readonly name: string
-  /** False: its selector was not read, so it may be meant for other pods. */
+  /** It is false if the policy's selector was not read, so that the policy may be meant for other pods. */
   readonly selectsPods: boolean
   /** No rule opens the port, so every client fails like this machine. Otherwise the policy may admit other clients. */
   readonly admitsNobody?: boolean
@@ -48,16 +48,18 @@ export interface Destination {
 export async function findPolicy(service: Named, destination: Destination, list: ListObjects): Promise<Policy | undefined> {
   const { namespace, name } = service
   if (serviceKey(namespace, name) === API_SERVER_SERVICE) return undefined
-  const [pods = [], policies, hasOthers] = await Promise.all([
+  const [pods = [], policies, hasCniPolicy] = await Promise.all([
     listPodLabels(namespace, destination.selector, list),
     list(`/apis/networking.k8s.io/v1/namespaces/${namespace}/networkpolicies`, networkPolicy),
     hasCniPolicies(namespace, list),
   ])
   if (policies === undefined) return { name: 'a NetworkPolicy (they could not be listed)', selectsPods: false }
-  const found = findRestricting(policies, pods, destination)
-  if (!hasOthers) return found
+  const restricting = findRestricting(policies, pods, destination)
+  if (!hasCniPolicy) return restricting
   // A policy of the CNI can admit clients that no NetworkPolicy admits.
-  return found === undefined || found.admitsNobody ? { name: 'a policy of Cilium or Calico', selectsPods: false } : found
+  return restricting === undefined || restricting.admitsNobody
+    ? { name: 'a policy of Cilium or Calico', selectsPods: false }
+    : restricting
 }
 
 /** Calico keeps its objects in one of two API groups, depending on its release and its settings. */
@@ -74,7 +76,10 @@ async function hasCniPolicies(namespace: string, list: ListObjects): Promise<boo
   return lists.some((items) => items?.length)
 }
 
-/** NetworkPolicies add up, so one rule that admits everybody to the port makes all others harmless. */
+/**
+ * Finds a NetworkPolicy that keeps some or all clients from the port. Policies add up, so one rule that admits everybody makes
+ * all others harmless.
+ */
 function findRestricting(
   policies: readonly NetworkPolicy[],
   pods: readonly Labels[],
@@ -107,7 +112,7 @@ function admitsEverybody({ from }: IngressRule, family: Family): boolean {
   })
 }
 
-/** A port's name and a port's number may mean the same port. Only the pod's spec would tell. */
+/** Whether the rule covers the target port. A name and a number "perhaps" match, because only the pod's spec would tell. */
 function matchPort({ ports }: IngressRule, { protocol, targetPort }: Destination['port']): Match {
   if (ports.length === 0) return 'yes'
   const ranges = ports.filter((range) => range.protocol === protocol)
@@ -123,15 +128,15 @@ function matchPort({ ports }: IngressRule, { protocol, targetPort }: Destination
 function matchPods(
   { matchLabels, matchExpressions }: z.output<typeof podSelector>,
   pods: readonly Labels[],
-  known: Labels,
+  serviceSelector: Labels,
 ): Match {
   const requirements = [
     ...matchExpressions,
     ...Object.entries(matchLabels).map(([key, value]) => ({ key, operator: 'In', values: [value] })),
   ]
   if (pods.length === 0) {
-    const decidable = requirements.filter(({ key }) => known[key] !== undefined)
-    if (!decidable.every((required) => meets(known, required))) return 'no'
+    const decidable = requirements.filter(({ key }) => serviceSelector[key] !== undefined)
+    if (!decidable.every((required) => meets(serviceSelector, required))) return 'no'
     return decidable.length === requirements.length ? 'yes' : 'perhaps'
   }
   const selected = pods.filter((labels) => requirements.every((required) => meets(labels, required)))
@@ -141,9 +146,9 @@ function matchPods(
 
 function meets(labels: Labels, { key, operator, values }: Requirement): boolean {
   const value = labels[key]
-  const isThere = value !== undefined && (values.length === 0 || values.includes(value))
-  return isThere === (operator === 'In' || operator === 'Exists')
+  const hasLabel = value !== undefined && (values.length === 0 || values.includes(value))
+  return hasLabel === (operator === 'In' || operator === 'Exists')
 }
 
-/** The client library's types rename the field `from`, so it cannot be compared with them. */
+/** Checks the schema against Kubernetes' own type at compile time, except for `from`, which the client library renames. */
 export type Misfits = [Fits<Exclude<MisfitsOf<typeof networkPolicy, V1NetworkPolicy>, 'from'>>]

@@ -15,14 +15,14 @@ export interface FrrConfiguration {
   readonly prefixes: readonly string[]
 }
 
-/** A router's name becomes a word of a command for FRR's shell. */
-const word = z
+/** A router's address or interface. It ends up in a command for FRR's shell, so a value with other characters is dropped. */
+const shellSafeWord = z
   .string()
   .regex(/^[\w.:-]+$/)
   .optional()
   .catch(undefined)
 const instance = z.object({
-  neighbors: z.array(z.object({ address: word, interface: word })).catch([]),
+  neighbors: z.array(z.object({ address: shellSafeWord, interface: shellSafeWord })).catch([]),
   prefixes: z.array(z.string()).catch([]),
 })
 const frrConfiguration = z.object({
@@ -36,20 +36,20 @@ const frrConfiguration = z.object({
 })
 
 export async function readFrrConfigurations(client: Pick<ApiClient, 'request'>): Promise<Reading<readonly FrrConfiguration[]>> {
-  // Every account may ask whether the group exists. A refused list does not tell.
+  // Discovery comes first, because every account may use it. A forbidden list would not tell whether frr-k8s is installed.
   const group = await client.request({ method: 'GET', path: `/apis/${FRR_K8S_API}` })
   if (!group.ok) return group.status === 404 ? [] : { failure: group.message }
-  const found = await readObjects(client, `/apis/${FRR_K8S_API}/frrconfigurations`)
-  return 'failure' in found ? found : found.objects.map(viewFrrConfiguration)
+  const list = await readObjects(client, `/apis/${FRR_K8S_API}/frrconfigurations`)
+  return 'failure' in list ? list : list.objects.map(viewFrrConfiguration)
 }
 
 function viewFrrConfiguration(object: unknown): FrrConfiguration {
   const { metadata, spec } = frrConfiguration.parse(object)
-  const selected = spec.nodeSelector?.matchLabels?.['kubernetes.io/hostname']
+  const selectedNode = spec.nodeSelector?.matchLabels?.['kubernetes.io/hostname']
   const instances = spec.bgp?.routers ?? []
   return {
     ...metadata,
-    node: metadata.name === `metallb-${selected}` ? selected : undefined,
+    node: metadata.name === `metallb-${selectedNode}` ? selectedNode : undefined,
     routers: instances.flatMap(({ neighbors }) => neighbors.flatMap((neighbor) => neighbor.address ?? neighbor.interface ?? [])),
     prefixes: instances.flatMap(({ prefixes }) => prefixes),
   }

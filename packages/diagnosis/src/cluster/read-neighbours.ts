@@ -34,10 +34,10 @@ export type Container = z.output<typeof container>
 export type Taint = z.output<typeof taint>
 export type Toleration = z.output<typeof toleration>
 
-/** A sentence says why an object could not be read. */
+/** The settings of the programs that run beside Clarion, such as the CNI. */
 export interface Neighbours {
   readonly daemonSets: readonly DaemonSet[]
-  /** It is undefined without Cilium. */
+  /** Cilium's settings, or a message that says why they could not be read. It is undefined without Cilium. */
   readonly cilium: Cilium | string | undefined
   /** The taints by node. Nodes are read only if one has no speaker, or kube-router runs. */
   readonly taints: ReadonlyMap<string, readonly Taint[]>
@@ -56,6 +56,7 @@ export interface Cilium {
 
 const PEERS_ANNOTATION = 'kube-router.io/peers'
 const FORMER_PEERS_ANNOTATION = 'kube-router.io/peer.ips'
+/** Captures the address of each `remoteip: ADDRESS` in PEERS_ANNOTATION, with or without quotes. */
 const REMOTE_IP = /\bremoteip["']?\s*:\s*["']?([\da-f.:]+)/gi
 /** Calico keeps its objects in one of these, depending on its release and its settings. */
 const CALICO_GROUPS = ['/apis/crd.projectcalico.org/v1', '/apis/projectcalico.org/v3']
@@ -68,10 +69,10 @@ export const listKubeRouters = (daemonSets: readonly DaemonSet[]): readonly Cont
 export async function readNeighbours(client: ApiClient, facts: ClusterFacts): Promise<Reading<Neighbours>> {
   const withSpeaker = new Set(Array.from(facts.speakers.values(), (speaker) => speaker.node))
   const lacksSpeaker = [...facts.nodes.keys()].some((name) => !withSpeaker.has(name))
-  const daemonSets = await list(client, '/apis/apps/v1/daemonsets', daemonSet)
+  const daemonSets = await listParsed(client, '/apis/apps/v1/daemonsets', daemonSet)
   if (typeof daemonSets === 'string') return { failure: daemonSets }
   const hasKubeRouter = listKubeRouters(daemonSets).length > 0
-  const nodes = lacksSpeaker || hasKubeRouter ? await list(client, '/api/v1/nodes', node) : []
+  const nodes = lacksSpeaker || hasKubeRouter ? await listParsed(client, '/api/v1/nodes', node) : []
   if (typeof nodes === 'string') return { failure: nodes }
   const agent = daemonSets.find((daemonSet) => daemonSet.metadata.labels['k8s-app'] === 'cilium')
   return {
@@ -82,7 +83,10 @@ export async function readNeighbours(client: ApiClient, facts: ClusterFacts): Pr
   }
 }
 
-/** The newer annotation replaces the former. It is YAML that also holds passwords, so only the addresses are taken from it. */
+/**
+ * Lists the routers in kube-router's annotations of a Node. PEERS_ANNOTATION wins over the former one. It is YAML that also holds
+ * passwords, so only the addresses are taken from it.
+ */
 function listAnnotatedRouters(annotations: Readonly<Record<string, string>>): readonly Rival[] {
   const peers = annotations[PEERS_ANNOTATION]
   if (peers !== undefined)
@@ -92,9 +96,13 @@ function listAnnotatedRouters(annotations: Readonly<Record<string, string>>): re
 }
 
 async function readCilium(client: ApiClient, namespace: string): Promise<Neighbours['cilium']> {
-  const found = await read(client, `/api/v1/namespaces/${namespace}/configmaps/cilium-config`, z.object({ data: dictionary }))
-  if (typeof found === 'string') return found
-  const config = found.data
+  const configMap = await getParsed(
+    client,
+    `/api/v1/namespaces/${namespace}/configmaps/cilium-config`,
+    z.object({ data: dictionary }),
+  )
+  if (typeof configMap === 'string') return configMap
+  const config = configMap.data
   const assigns = config['enable-lb-ipam'] !== 'false' && (config['default-lb-service-ipam'] ?? 'lbipam') === 'lbipam'
   const announces = config['enable-l2-announcements'] === 'true'
   const pools = assigns ? await listCiliumNames(client, 'ciliumloadbalancerippools') : []
@@ -103,17 +111,17 @@ async function readCilium(client: ApiClient, namespace: string): Promise<Neighbo
   return typeof announcementPolicies === 'string' ? announcementPolicies : { config, pools, announcementPolicies }
 }
 
-/** The version of these kinds depends on Cilium's release. */
+/** Lists the names of one kind of Cilium's objects, or returns an error message. The API version depends on Cilium's release. */
 async function listCiliumNames(client: ApiClient, plural: string): Promise<readonly string[] | string> {
   for (const version of ['v2', 'v2alpha1']) {
-    const found = await readObjects(client, `/apis/cilium.io/${version}/${plural}`)
-    if ('objects' in found) return found.objects.map((object) => textAt(object, 'metadata', 'name') ?? '')
-    if (found.status !== 404) return found.failure
+    const answer = await readObjects(client, `/apis/cilium.io/${version}/${plural}`)
+    if ('objects' in answer) return answer.objects.map((object) => textAt(object, 'metadata', 'name') ?? '')
+    if (answer.status !== 404) return answer.failure
   }
   return []
 }
 
-/** A router of the CNI, and the setting that names it. */
+/** A router with which the CNI peers, and the CNI's setting that names it. */
 export interface Rival {
   readonly setting: string
   readonly address: string
@@ -128,10 +136,10 @@ export async function readCalicoRouters(client: ApiClient): Promise<Reading<read
 }
 
 async function readCalicoGroup(client: ApiClient, group: string): Promise<Reading<readonly Rival[]>> {
-  // Every account may ask whether the group exists. A refused list does not tell.
+  // Discovery comes first, because every account may use it. A forbidden list would not tell whether Calico is installed.
   const answer = await client.request({ method: 'GET', path: group })
   if (!answer.ok) return answer.status === 404 ? [] : { failure: answer.message }
-  const peers = await list(
+  const peers = await listParsed(
     client,
     `${group}/bgppeers`,
     z.object({ metadata, spec: z.object({ peerIP: z.string().default('') }).prefault({}) }),
@@ -143,15 +151,17 @@ async function readCalicoGroup(client: ApiClient, group: string): Promise<Readin
 /** Calico also takes 192.0.2.1:179 and [2001:db8::1]:179. */
 const withoutPort = (text: string): string => text.replace(/^(?:\[(.*)\]|([\d.]+)):\d+$/, '$1$2')
 
-async function list<T>(client: ApiClient, path: string, item: z.ZodType<T>): Promise<readonly T[] | string> {
-  const found = await readObjects(client, path)
-  if ('failure' in found) return found.failure
-  return z.array(item).safeParse(found.objects).data ?? `the answer for ${path} has an unknown form`
+/** Returns the objects, or an error message. */
+async function listParsed<T>(client: ApiClient, path: string, item: z.ZodType<T>): Promise<readonly T[] | string> {
+  const answer = await readObjects(client, path)
+  if ('failure' in answer) return answer.failure
+  return z.array(item).safeParse(answer.objects).data ?? `the answer for ${path} has an unknown form`
 }
 
-async function read<T extends object>(client: ApiClient, path: string, schema: z.ZodType<T>): Promise<T | string> {
+async function getParsed<T extends object>(client: ApiClient, path: string, schema: z.ZodType<T>): Promise<T | string> {
   const answer = await client.request({ method: 'GET', path })
   return answer.ok ? (schema.safeParse(answer.body).data ?? `the answer for ${path} has an unknown form`) : answer.message
 }
 
+/** This type compiles only if the schemas above agree with Kubernetes' own types. */
 export type Misfits = [Fits<MisfitsOf<typeof daemonSet, V1DaemonSet>>, Fits<MisfitsOf<typeof node, V1Node>>]

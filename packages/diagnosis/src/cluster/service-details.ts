@@ -22,22 +22,23 @@ const event = z.object({
 })
 
 export interface ServicePod {
-  /** An endpoint without a pod has its address here. */
+  /** The pod's name, or the address of an endpoint that names no pod. */
   readonly name: string
   readonly node: string | undefined
   readonly state: 'ready' | 'not ready' | 'terminating'
 }
 
 export interface ServiceEvent {
+  /** When the event last happened, in milliseconds since the epoch. */
   readonly at: number
   readonly isWarning: boolean
   readonly reason: string
   readonly message: string
 }
 
-/** With dual stack a pod stands in two slices, and is listed once. */
-export async function readServicePods(view: ServiceView, list: ListObjects): Promise<readonly ServicePod[] | undefined> {
-  const pods = (await list(pathOfSlices(view), slice))
+/** Lists each pod of the Service once, although with dual stack it is in two slices. Returns undefined if the list fails. */
+export async function readServicePods(service: ServiceView, list: ListObjects): Promise<readonly ServicePod[] | undefined> {
+  const pods = (await list(pathOfSlices(service), slice))
     ?.flatMap(({ endpoints }) => endpoints ?? [])
     .map(
       ({ addresses, nodeName, targetRef, conditions: { ready, terminating } }): ServicePod => ({
@@ -49,7 +50,7 @@ export async function readServicePods(view: ServiceView, list: ListObjects): Pro
   return pods && [...new Map(pods.map((pod) => [pod.name, pod])).values()]
 }
 
-/** The newest comes first. */
+/** Lists the Service's events, newest first. Returns undefined if the list fails. */
 export async function readServiceEvents(
   { namespace, name }: ServiceView,
   list: ListObjects,

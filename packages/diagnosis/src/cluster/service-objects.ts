@@ -1,4 +1,4 @@
-/** Reads what a diagnosis needs and no rule does: a Service's ports, source ranges, pods and workloads. */
+/** Reads the details of a Service that a diagnosis needs and the watch cache lacks: ports, source ranges, pods and workloads. */
 
 import { setTimeout as delay } from 'node:timers/promises'
 import type { ServiceView } from '@clarion/core'
@@ -45,7 +45,7 @@ export type Named = Pick<ServiceView, 'namespace' | 'name'>
 export type ServicePort = z.output<typeof port>
 
 export interface ServiceSpec {
-  /** The lowest comes first, so that their order in the Service does not matter. */
+  /** The ports in ascending order, so that their order in the Service does not affect a test. */
   readonly ports: readonly ServicePort[]
   readonly selector: Labels
   readonly sourceRanges: readonly Cidr[]
@@ -53,10 +53,13 @@ export interface ServiceSpec {
   readonly hasAffinity: boolean
 }
 
-/** Gives undefined if the list is forbidden or late. The role clarion-view may list objects, but not get them. */
+/**
+ * Lists the objects at an API path, or returns undefined if that fails or times out. Single objects are listed too, because the
+ * role clarion-view may list objects, but not get them.
+ */
 export type ListObjects = <T>(path: string, item: z.ZodType<T>) => Promise<readonly T[] | undefined>
 
-/** It requests each path once. */
+/** Returns a `ListObjects` with a cache, which requests each path once. */
 export function openLists(client: Pick<ApiClient, 'request'>): ListObjects {
   const answers = new Map<string, ReturnType<typeof readObjects>>()
   return async (path, item) => {
@@ -67,14 +70,14 @@ export function openLists(client: Pick<ApiClient, 'request'>): ListObjects {
 }
 
 export async function readSpec({ namespace, name }: Named, list: ListObjects): Promise<ServiceSpec | undefined> {
-  const [found] = (await list(`/api/v1/namespaces/${namespace}/services?fieldSelector=metadata.name%3D${name}`, service)) ?? []
-  if (found === undefined) return undefined
-  const ranges = found.spec.loadBalancerSourceRanges ?? found.metadata.annotations[RANGES_ANNOTATION]?.split(',') ?? []
+  const [object] = (await list(`/api/v1/namespaces/${namespace}/services?fieldSelector=metadata.name%3D${name}`, service)) ?? []
+  if (object === undefined) return undefined
+  const ranges = object.spec.loadBalancerSourceRanges ?? object.metadata.annotations[RANGES_ANNOTATION]?.split(',') ?? []
   return {
-    ports: found.spec.ports.sort((a, b) => a.port - b.port),
-    selector: found.spec.selector,
+    ports: object.spec.ports.sort((a, b) => a.port - b.port),
+    selector: object.spec.selector,
     sourceRanges: ranges.flatMap((text) => parseCidr(text.trim()) ?? []),
-    hasAffinity: found.spec.sessionAffinity === 'ClientIP',
+    hasAffinity: object.spec.sessionAffinity === 'ClientIP',
   }
 }
 
@@ -107,7 +110,7 @@ export async function listPodLabels(
   return (await list(`/api/v1/namespaces/${namespace}/pods?${query}`, pod))?.map(({ metadata }) => metadata.labels)
 }
 
-/** What stands behind a Service without a ready pod. */
+/** The state of the workload behind a Service that has no ready pod. */
 export type Workload =
   | { readonly is: 'scaled to zero'; readonly kind: string; readonly name: string }
   | { readonly is: 'missing' | 'not ready'; readonly selector: string }
@@ -115,9 +118,11 @@ export type Workload =
 
 export type Workloads = ReadonlyMap<string, Workload | undefined>
 
-export async function readWorkloads(views: readonly ServiceView[], client: ApiClient | undefined): Promise<Workloads> {
+export async function readWorkloads(services: readonly ServiceView[], client: ApiClient | undefined): Promise<Workloads> {
   const list = client && openLists(client)
-  const reading = views.slice(0, MAX_WORKLOADS).map(async (view) => [view.key, list && (await findWorkload(view, list))] as const)
+  const reading = services
+    .slice(0, MAX_WORKLOADS)
+    .map(async (view) => [view.key, list && (await findWorkload(view, list))] as const)
   return new Map(await Promise.all(reading))
 }
 
@@ -132,17 +137,18 @@ export async function findWorkload(view: Named, list: ListObjects): Promise<Work
       ?.filter(({ spec }) => Object.entries(labels).every(([key, value]) => spec.template.metadata.labels[key] === value))
       .map(({ metadata, spec }) => ({ kind, name: metadata.name, replicas: spec.replicas }))
   const [pods, ...lists] = await Promise.all([listPodLabels(view.namespace, labels, list), ...WORKLOAD_KINDS.map(listSelected)])
-  const selected = lists.flatMap((some) => some ?? [])
-  const [first] = selected
-  if (first && selected.every(({ replicas }) => replicas === 0))
+  const workloads = lists.flatMap((some) => some ?? [])
+  const [first] = workloads
+  if (first && workloads.every(({ replicas }) => replicas === 0))
     return { is: 'scaled to zero', kind: first.kind, name: first.name }
   if (first || pods?.length) return { is: 'not ready', selector }
   if (pods !== undefined && !lists.includes(undefined)) return { is: 'missing', selector }
-  // The role clarion-view may read EndpointSlices, and they list unready pods too.
+  // Pods or workloads could not be listed. The role clarion-view may still list EndpointSlices, which have unready pods too.
   const hasPods = (await listSlices(view, list)).some(({ endpoints }) => endpoints?.length)
   return hasPods ? { is: 'not ready', selector } : { is: 'unreadable' }
 }
 
+/** This type compiles only if the schemas above agree with Kubernetes' own types. */
 export type Misfits = [
   Fits<MisfitsOf<typeof service, V1Service>>,
   Fits<MisfitsOf<typeof slice, V1EndpointSlice>>,

@@ -1,4 +1,4 @@
-/** How to find an installation, and its flags. Once it is found, `connection.settings` carries them. */
+/** The options with which a command finds an installation of Clarion, and the settings that it must share with it. */
 import type { ClusterLocation } from '@clarion/program'
 
 /** The options that describe the installation. At an API server their defaults come from its pods. */
@@ -8,7 +8,9 @@ export interface Settings {
   /** The value of -n, if it is not Clarion's namespace. */
   readonly serviceNamespace?: string | undefined
   readonly lbClass: string | undefined
+  /** The speakers also announce from nodes with the label node.kubernetes.io/exclude-from-external-load-balancers. */
   readonly ignoreExcludeLB: boolean
+  /** The label selector of the speakers' pods. */
   readonly speakerLabels: string
   readonly healthPort: number
 }
@@ -20,8 +22,9 @@ export interface ClusterOptions extends Settings {
   readonly cluster: ClusterLocation
   readonly kubeconfig?: string | undefined
   readonly context?: string | undefined
+  /** A directory with one Unix socket for each node, which leads to the health port of its speaker. */
   readonly speakerSockets?: string
-  /** The names of the options that stand on the command line. */
+  /** The names of the options that the user has set on the command line. */
   readonly given: ReadonlySet<string>
 }
 

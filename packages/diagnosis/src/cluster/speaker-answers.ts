@@ -1,6 +1,6 @@
 /**
- * Reads a speaker's report about itself (core, announce/speaker-state.ts). The speaker may have another version: unknown fields are
- * ignored, and a missing one gives a sentence.
+ * Parses and compares the speakers' reports about themselves. core's announce/speaker-state.ts explains the fields. A speaker may
+ * have another version, so unknown fields are ignored, and a missing one becomes an error message.
  */
 import {
   type AddressState,
@@ -17,10 +17,10 @@ import {
 import * as z from 'zod'
 import type { SpeakerReply } from './ask-speakers.ts'
 
-const some = <T>(item: z.ZodType<T>): z.ZodType<Some<T>> =>
+const truncatedList = <T>(item: z.ZodType<T>): z.ZodType<Some<T>> =>
   z.object({ items: z.array(item).readonly(), more: z.int().nonnegative() }).readonly()
 
-const said = { apiVersion: z.literal(STATE_VERSION), node: z.string(), version: z.string(), at: z.iso.datetime() }
+const header = { apiVersion: z.literal(STATE_VERSION), node: z.string(), version: z.string(), at: z.iso.datetime() }
 const owner = {
   address: z.string(),
   owner: z.string().nullable(),
@@ -43,38 +43,38 @@ const link = z.object({
 const addressState = z.object({ ...owner, service: z.string(), interfaces: z.array(z.string()) })
 
 const losses = z.array(z.object({ node: z.string(), count: z.number() })).optional()
-/** A verdict of a later release is left out, so that the rest of the answer stays readable. */
+/** A health verdict with values of a later release is dropped, so that the rest of the answer stays readable. */
 const health = z
   .object({ reason: z.enum(HEALTH_REASONS), effect: z.enum(HEALTH_EFFECTS) })
   .optional()
   .catch(undefined)
 
 const speakerState: z.ZodType<SpeakerState> = z.object({
-  ...said,
+  ...header,
   kind: z.literal('SpeakerState'),
   started: z.iso.datetime(),
   missing: z.array(z.string()),
-  members: some(z.string()).nullable(),
-  heartbeatsFrom: some(z.string()).optional(),
-  unheard: some(z.object({ node: z.string(), interface: z.string() })).optional(),
+  members: truncatedList(z.string()).nullable(),
+  heartbeatsFrom: truncatedList(z.string()).optional(),
+  unheard: truncatedList(z.object({ node: z.string(), interface: z.string() })).optional(),
   losses,
   health,
   slowInterfaces: z.array(z.object({ interface: z.string(), intervalMs: z.number(), why: z.string() })).optional(),
-  routerNotAnswering: some(z.object({ address: z.string(), interface: z.string(), router: z.string() })).optional(),
+  routerNotAnswering: truncatedList(z.object({ address: z.string(), interface: z.string(), router: z.string() })).optional(),
   onFormerKey: z.array(z.string()).optional(),
-  links: some(link),
-  addresses: some(addressState),
+  links: truncatedList(link),
+  addresses: truncatedList(addressState),
 })
 
 const serviceState: z.ZodType<ServiceState> = z.object({
-  ...said,
+  ...header,
   kind: z.literal('ServiceState'),
   service: z.string(),
   refused: z.string().nullable(),
   unanswered: z.object({ why: z.string(), message: z.string(), remedy: z.string() }).nullish(),
   pool: z.string().nullable(),
   advertisements: z.array(z.string()),
-  candidates: some(z.object({ node: z.string(), rank: z.int().nullable(), standing: z.string() })),
+  candidates: truncatedList(z.object({ node: z.string(), rank: z.int().nullable(), standing: z.string() })),
   addresses: z.array(z.object(owner)),
   interfaces: z.array(z.string()),
 })
@@ -100,8 +100,8 @@ const move = z.object({
   outageMs: z.number().nullable(),
 })
 const ownersLine: z.ZodType<OwnersLine> = z.object({
-  apiVersion: said.apiVersion,
-  at: said.at,
+  apiVersion: header.apiVersion,
+  at: header.at,
   speaker: summary.optional(),
   addresses: z.array(addressState).optional(),
   dropped: z.array(z.string()).optional(),
@@ -111,11 +111,11 @@ const ownersLine: z.ZodType<OwnersLine> = z.object({
 
 export type Read<T> = { readonly state: T } | { readonly failure: string }
 
-export const readSpeakerState = (body: unknown): Read<SpeakerState> => read(speakerState, body)
-export const readServiceState = (body: unknown): Read<ServiceState> => read(serviceState, body)
-export const readOwnersLine = (line: unknown): Read<OwnersLine> => read(ownersLine, line)
+export const readSpeakerState = (body: unknown): Read<SpeakerState> => parseAnswer(speakerState, body)
+export const readServiceState = (body: unknown): Read<ServiceState> => parseAnswer(serviceState, body)
+export const readOwnersLine = (line: unknown): Read<OwnersLine> => parseAnswer(ownersLine, line)
 
-function read<T>(schema: z.ZodType<T>, body: unknown): Read<T> {
+function parseAnswer<T>(schema: z.ZodType<T>, body: unknown): Read<T> {
   if (body === undefined) return { failure: 'it is not Clarion’s speaker' }
   const result = schema.safeParse(body)
   if (result.success) return { state: result.data }
@@ -129,13 +129,13 @@ export const namesOwner = ({ owner, holders = [] }: OwnerState, node: string | n
   owner === node || holders.some((linkOwner) => linkOwner.node === node)
 
 /**
- * Nodes in two routed subnets elect one link owner on each LAN, and clients ask only on the LAN of the address's subnet. So a report from
- * outside does not count while one of the `answering` nodes is inside.
+ * Whether a report comes from outside the IP's subnet, while one of the `answering` nodes is inside. Such a report does not
+ * count: nodes in two routed subnets elect an owner on each LAN, but clients send ARP requests only in the IP's subnet.
  */
 export const isFromOtherSubnet = ({ address, inSubnet }: OwnerState, answering: readonly OwnerState[]): boolean =>
   inSubnet === false && answering.some((other) => other.address === address && other.inSubnet === true)
 
-/** The speakers that answer for each address where its clients ask. */
+/** Returns, for each IP, the reports of the speakers that answer for it on the clients' LAN. */
 export function indexAnswering(states: readonly SpeakerState[]): ReadonlyMap<string, readonly AddressState[]> {
   const answering = states.flatMap(({ node, addresses }) =>
     addresses.items.filter((addressState) => addressState.owner === node && addressState.interfaces.length > 0),
@@ -146,13 +146,18 @@ export function indexAnswering(states: readonly SpeakerState[]): ReadonlyMap<str
   )
 }
 
-/** Nodes that answer for one address and do not know of each other. On different links two nodes may answer. */
-export function findRivals(held: readonly AddressState[]): readonly string[] {
+/** Returns the nodes that answer for one IP without knowing of each other. Owners on different links do know of each other. */
+export function findRivals(reports: readonly AddressState[]): readonly string[] {
   const isRival = (a: AddressState, b: AddressState) => a !== b && !namesOwner(a, b.owner) && !namesOwner(b, a.owner)
-  return held.filter((addressState) => held.some((other) => isRival(addressState, other))).flatMap(({ owner }) => owner ?? [])
+  return reports
+    .filter((addressState) => reports.some((other) => isRival(addressState, other)))
+    .flatMap(({ owner }) => owner ?? [])
 }
 
-/** Gossip needs seconds to miss a node, so one whose heartbeats were lost and are not back is no member any more. */
+/**
+ * Reduces an answer to `/state` to the summary that the stream `/owners` sends. A node whose heartbeats were lost and are not
+ * back is dropped from the members, because gossip needs seconds to miss it.
+ */
 export function summarizeState({
   node,
   version,
@@ -165,8 +170,8 @@ export function summarizeState({
 }: SpeakerState): SpeakerSummary {
   const isLost = (name: string) => heartbeatsFrom?.more === 0 && losses?.some((loss) => loss.node === name)
   const isComplete = members?.more === 0 && members.items.length > 0
-  const known = isComplete ? [...members.items.filter((name) => !isLost(name)), ...(heartbeatsFrom?.items ?? [])] : null
-  return { node, version, missing, health, links: links.items, members: known, lost: [], movesSince: null }
+  const livingMembers = isComplete ? [...members.items.filter((name) => !isLost(name)), ...(heartbeatsFrom?.items ?? [])] : null
+  return { node, version, missing, health, links: links.items, members: livingMembers, lost: [], movesSince: null }
 }
 
 export interface SpeakerStates {
@@ -174,7 +179,7 @@ export interface SpeakerStates {
   readonly silent: readonly SilentSpeaker[]
 }
 
-/** The states from the answers to `/state`. */
+/** Parses the replies to `/state`. A speaker whose reply is missing or unreadable counts as silent. */
 export function readStates(replies: readonly SpeakerReply[]): SpeakerStates {
   const states: SpeakerState[] = []
   const silent: SilentSpeaker[] = []
@@ -188,6 +193,7 @@ export function readStates(replies: readonly SpeakerReply[]): SpeakerStates {
 
 const MAX_NAMED = 5
 
+/** Joins the first few names, as in "a, b, c, d, e and 2 more". */
 export function nameSome(names: readonly string[]): string {
   const more = names.length - MAX_NAMED
   return `${names.slice(0, MAX_NAMED).join(', ')}${more > 0 ? ` and ${more} more` : ''}`
@@ -198,10 +204,10 @@ export interface SilentSpeaker {
   readonly failure: string
 }
 
-/** Speakers that did not answer, in one sentence per reason: if one cannot be reached, mostly none can. */
+/** Names the speakers that did not answer, in one message for each reason: if one cannot be reached, usually none can. */
 export function silenceNotes(silent: readonly SilentSpeaker[]): readonly string[] {
-  const withoutPod = ({ failure }: SilentSpeaker) => failure.replace(/^pods "[^"]*" is forbidden/, 'forbidden')
-  return [...Map.groupBy(silent, withoutPod)].map(([failure, some]) => {
-    return `${nameSome(some.map(({ from }) => from))} did not answer: ${failure}`
+  const failureWithoutPodName = ({ failure }: SilentSpeaker) => failure.replace(/^pods "[^"]*" is forbidden/, 'forbidden')
+  return [...Map.groupBy(silent, failureWithoutPodName)].map(([failure, speakers]) => {
+    return `${nameSome(speakers.map(({ from }) => from))} did not answer: ${failure}`
   })
 }

@@ -1,7 +1,7 @@
 import type { ClusterFacts } from '@clarion/cluster'
 import { type AnnouncingNode, type ServiceKey, stoppedSpeakers } from '@clarion/core'
 
-/** What the speakers have written about a Service, without the leftovers of those that have crashed. */
+/** Returns the ServiceL2Status objects of a Service, without those that crashed speakers have left behind. */
 export function statusesOf(key: ServiceKey, { announced, speakers }: ClusterFacts): readonly AnnouncingNode[] {
   const reports = announced.get(key) ?? []
   if (!speakers.values().some(({ isStopped }) => isStopped)) return reports

@@ -7,16 +7,18 @@ import type { ClusterFacts } from '@clarion/cluster'
 import type { AddressState, OwnerState, SpeakerSummary } from '@clarion/core'
 import { isFromOtherSubnet, namesOwner } from './speaker-answers.ts'
 
+/** The latest report of one speaker. */
 export interface Testimony {
   readonly speaker: SpeakerSummary
   readonly addresses: ReadonlyMap<string, AddressState>
+  /** When the speaker last sent anything, in milliseconds since the epoch. */
   readonly heardAt: number
 }
 
-/** Two nodes may report an address for so long while it moves. */
+/** While an IP moves, its old and its new owner may both report it for this long. */
 export const HANDOVER_MS = 2_000
 
-/** The time when each node was lost, if a speaker saw it go. */
+/** Maps each missed node to the time of its loss, or to null if no speaker saw it go. */
 export type MissedNodes = ReadonlyMap<string, string | null>
 
 /** The nodes that most other speakers miss. A speaker without a carrier misses everybody, so it has no vote. */
@@ -45,29 +47,33 @@ export function isReplaced(name: string, lostSince: string | null, { nodes, spea
   return pods.length > 0 && pods.every(({ state }) => state === 'terminating' || (state === 'starting' && lostSince === null))
 }
 
+/** Whether the speaker was heard late enough after `time` for its report to reflect a move that happened then. */
 export const isHeardAfter = ({ heardAt }: Pick<Testimony, 'heardAt'>, time: string): boolean =>
   heardAt >= Date.parse(time) + HANDOVER_MS
 
-/** The nodes that answer for each address. */
+/**
+ * Returns the reports of the nodes that answer for each IP. A report is dropped if a living node took the IP later, and the
+ * former owner has not been heard since.
+ */
 export function findLinkOwners(
   testimonies: readonly Testimony[],
   missed: MissedNodes,
 ): ReadonlyMap<string, readonly AddressState[]> {
   const heardAt = new Map(testimonies.map((testimony) => [testimony.speaker.node, testimony.heardAt]))
-  const isOutdated = (claim: AddressState, other: AddressState): boolean =>
-    other.since > claim.since &&
+  const isOutdated = (report: AddressState, other: AddressState): boolean =>
+    other.since > report.since &&
     !missed.has(other.owner ?? '') &&
-    !isHeardAfter({ heardAt: heardAt.get(claim.owner ?? '') ?? 0 }, other.since)
-  const claims = testimonies.flatMap(({ speaker, addresses }) =>
+    !isHeardAfter({ heardAt: heardAt.get(report.owner ?? '') ?? 0 }, other.since)
+  const reports = testimonies.flatMap(({ speaker, addresses }) =>
     [...addresses.values()].filter(({ owner, interfaces }) => owner !== speaker.node || interfaces.length > 0),
   )
-  const linkOwners = Map.groupBy(claims, ({ address }) => address)
+  const linkOwners = Map.groupBy(reports, ({ address }) => address)
   for (const [address, all] of linkOwners) {
     if (all.length === 1) continue
-    const near = all.filter((claim) => !isFromOtherSubnet(claim, all))
+    const onClientLan = all.filter((report) => !isFromOtherSubnet(report, all))
     linkOwners.set(
       address,
-      near.filter((claim) => !near.some((other) => isOutdated(claim, other))),
+      onClientLan.filter((report) => !onClientLan.some((other) => isOutdated(report, other))),
     )
   }
   return linkOwners
@@ -76,8 +82,9 @@ export function findLinkOwners(
 type Nodes = Pick<ReadonlySet<string>, 'has'>
 
 /**
- * The one rule for a node that only its ServiceL2Status names as an owner of an address. A node without power cannot delete that object, and
- * gossip needs seconds to miss it. So it counts only if the speakers that answer for the address know of the node, on another link.
+ * Whether to believe a ServiceL2Status that names `node` as the owner of an IP. It is ignored if the node's speaker has answered
+ * itself, or is lost. A node without power cannot delete that object, and gossip needs seconds to miss the node. So if other
+ * speakers answer for the IP, the status counts only if one of them knows the node as the owner on another link.
  */
 export function trustsStatus(node: string, linkOwners: readonly OwnerState[], heard: Nodes, missed: Nodes): boolean {
   if (heard.has(node) || missed.has(node)) return false

@@ -1,4 +1,7 @@
-/** Turns what was seen into a verdict. A failure stays a failure, and a caveat only says why clients may fare differently. */
+/**
+ * Turns the test connections to one Service (a `Trial`) into a verdict, a message and a fix. A "caveat" says why real clients may
+ * fare differently from this machine. It never turns a failure into a success.
+ */
 import { cidrContains, familyOf } from '@clarion/inet'
 import { countOf } from '@clarion/ui'
 import { nameFamily } from './families.ts'
@@ -21,13 +24,14 @@ const ON_A_CLIENT = 'repeat this command on a machine in the clients’ network 
 const FROM_AFAR = `${ON_A_CLIENT}. If this machine is a client, it needs a route to the nodes. Docker Desktop provides no such route`
 const ALLOW_MACHINE = 'test from a client that it allows, or allow this machine if it is meant to be a client'
 const SYMPTOMS = { accepted: 'works', refused: 'is refused', 'timed out': 'times out', unreachable: 'finds no route to the host' }
-const OF_OTHER_IP = {
+const OTHER_IP_RESULTS = {
   working: 'accepts connections',
   failing: 'fails too',
   unanswered: 'accepts none',
   untested: 'was not tested',
 }
-const SILENCES: Readonly<Record<string, { readonly seen: string; readonly caveat: string; readonly remedy: string }>> = {
+/** The texts for a connection that opens but gets no proper reply, by its `Reply`. */
+const BAD_REPLIES: Readonly<Record<string, { readonly seen: string; readonly caveat: string; readonly remedy: string }>> = {
   'plain HTTP': {
     seen: 'the server answers TLS with plain HTTP',
     caveat: 'Clarion does not terminate TLS, so HTTPS clients fail',
@@ -64,18 +68,18 @@ function leaveUntried(service: string, caveat: string): Attempt {
   return { service, result: 'Untried', verdict, caveat, ports: [], place: null, message: caveat, remedy: null }
 }
 
-export function classifyTrial(trial: Trial | Untried, known?: KnownFault): Attempt {
+export function classifyTrial(trial: Trial | Untried, knownFault?: KnownFault): Attempt {
   if ('untried' in trial) return leaveUntried(trial.service.key, trial.untried)
   const { service, ports } = trial
-  const classified = known ? classifyKnown(trial, known) : classifySeen(trial)
+  const classified = knownFault ? classifyKnownFault(trial, knownFault) : classifyResults(trial)
   return { service: service.key, result: ports.some(isOpen) ? 'Reached' : 'Failed', ports, ...classified }
 }
 
 type Classified = Omit<Attempt, 'service' | 'result' | 'ports'>
 
-function classifySeen(trial: Trial): Classified {
+function classifyResults(trial: Trial): Classified {
   const { service, failure, doubt: caveat } = trial
-  if (caveat === undefined) return addSilence(trial, failure ? classifyFailure(trial, failure) : classifySuccess(trial))
+  if (caveat === undefined) return addBadReply(trial, failure ? classifyFailure(trial, failure) : classifySuccess(trial))
   const message = `${describeResults(trial)}, but ${caveat}`
   const remedy = `wait a minute, and test it alone: clarion explain ${service.key} --connect`
   return { verdict: { outcome: 'CannotTell', message: `${service.key}: ${message}.` }, caveat, place: null, message, remedy }
@@ -83,61 +87,65 @@ function classifySeen(trial: Trial): Classified {
 
 function describeSymptom(share: Share): string {
   const { reply = '', replyCount = 0, tried } = share
-  const silence = isAccepted(share) ? SILENCES[reply] : undefined
-  if (silence) return `opens, but ${silence.seen}${tried > 1 ? ` (${replyCount} of ${tried} connections)` : ''}`
+  const badReply = isAccepted(share) ? BAD_REPLIES[reply] : undefined
+  if (badReply) return `opens, but ${badReply.seen}${tried > 1 ? ` (${replyCount} of ${tried} connections)` : ''}`
   const code = share.dnsCode === undefined ? '' : ` with the DNS code ${share.dnsCode}`
   return `${isErratic(share) ? 'sometimes ' : ''}${SYMPTOMS[share.result]}${code}${describeShare(share)}`
 }
 
 function describeResults({ address, ports, untriedPorts, other }: Trial): string {
   const results = Array.from(Map.groupBy(ports, describeSymptom), ([symptom, alike]) => `${namePorts(alike)} ${symptom}`)
-  const bound = untriedPorts === 0 ? '' : ` (${ports.length} of ${ports.length + untriedPorts} ports tried)`
-  const ofOther = other === undefined ? '' : ` (${other.address} ${OF_OTHER_IP[other.is]})`
-  return `the connection to ${address} ${results.join(', and to ')}${bound}${ofOther}`
+  const limitNote = untriedPorts === 0 ? '' : ` (${ports.length} of ${ports.length + untriedPorts} ports tried)`
+  const otherIpNote = other === undefined ? '' : ` (${other.address} ${OTHER_IP_RESULTS[other.is]})`
+  return `the connection to ${address} ${results.join(', and to ')}${limitNote}${otherIpNote}`
 }
 
-/** The known fault stands first, also if the connections happened to work. */
-function classifyKnown(trial: Trial, { place, message: fault, remedy }: KnownFault): Classified {
-  const seen = describeResults(trial)
-  const message = `${trial.service.key}: ${fault}. From here, ${seen}.`
+/** Another check has found a fault of this Service. The verdict begins with it, even if the connections happened to work. */
+function classifyKnownFault(trial: Trial, { place, message: fault, remedy }: KnownFault): Classified {
+  const results = describeResults(trial)
+  const message = `${trial.service.key}: ${fault}. From here, ${results}.`
   if (trial.failure === undefined)
-    return { verdict: { outcome: 'CannotTell', message }, caveat: fault, place: null, message: seen, remedy }
-  return { verdict: { outcome: 'Fails', message }, caveat: null, place, message: seen, remedy }
+    return { verdict: { outcome: 'CannotTell', message }, caveat: fault, place: null, message: results, remedy }
+  return { verdict: { outcome: 'Fails', message }, caveat: null, place, message: results, remedy }
 }
 
-/** A missing reply is never a problem, because a server may owe none to this machine. It keeps the Service from counting as working. */
-function addSilence(trial: Trial, classified: Classified): Classified {
+/**
+ * Adds a missing or wrong reply to the verdict. That turns "Works" into "CannotTell", but not into "Fails", because a server may
+ * ignore this machine on purpose.
+ */
+function addBadReply(trial: Trial, classified: Classified): Classified {
   const worst = REPLIES.find((reply) => trial.ports.some((port) => isAccepted(port) && port.reply === reply))
-  const silence = SILENCES[worst ?? '']
-  if (silence === undefined) return classified
-  const { caveat, remedy } = silence
+  const badReply = BAD_REPLIES[worst ?? '']
+  if (badReply === undefined) return classified
+  const { caveat, remedy } = badReply
   if (trial.failure !== undefined)
     return { ...classified, message: `${classified.message}. Where no proper reply came, ${caveat}` }
   const message = `${describeResults(trial)}: ${caveat}${classified.caveat === null ? '' : `. Besides, ${classified.caveat}`}`
   const verdict = {
     outcome: 'CannotTell',
-    message: `${trial.service.key} accepts connections, but ${silence.seen}: ${caveat}.`,
+    message: `${trial.service.key} accepts connections, but ${badReply.seen}: ${caveat}.`,
   } as const
   return { verdict, caveat, place: null, message, remedy }
 }
 
 function classifySuccess(trial: Trial): Classified {
   const { key } = trial.service
-  const [seen, caveat] = [describeResults(trial), whyUnproven(trial)]
-  const ofSubnet = isOutsideSubnets(trial) ? `. Clients need a route, because ${OUTSIDE_SUBNETS}` : ''
+  const [results, caveat] = [describeResults(trial), whyUnproven(trial)]
+  const subnetNote = isOutsideSubnets(trial) ? `. Clients need a route, because ${OUTSIDE_SUBNETS}` : ''
   if (caveat === null) {
     const verdict = {
       outcome: 'Works',
-      message: `${key} is reachable from this machine: ${seen}.`,
+      message: `${key} is reachable from this machine: ${results}.`,
       unproven: trial.unproven,
     } as const
-    return { verdict, caveat, place: null, message: seen + ofSubnet, remedy: null }
+    return { verdict, caveat, place: null, message: results + subnetNote, remedy: null }
   }
   const verdict = { outcome: 'CannotTell', message: `${key} accepted a connection, but ${caveat}.` } as const
   const remedy = trial.vantage === 'outside' ? null : ON_A_CLIENT
-  return { verdict, caveat, place: null, message: `${seen}, but ${caveat}${ofSubnet}`, remedy }
+  return { verdict, caveat, place: null, message: `${results}, but ${caveat}${subnetNote}`, remedy }
 }
 
+/** Says why a successful connection does not prove that clients reach the Service, or returns null if it does. */
 function whyUnproven({ vantage, node, reachesNode, other }: Trial): string | null {
   if (vantage !== 'outside') return 'a test from inside the cluster proves nothing about clients'
   if (node === undefined) return 'the nodes’ addresses cannot be read, so it is unknown whether a node answered'
@@ -148,19 +156,20 @@ function whyUnproven({ vantage, node, reachesNode, other }: Trial): string | nul
 
 function classifyFailure(trial: Trial, failure: Failure): Classified {
   const { service, ports } = trial
-  const seen = describeResults(trial)
-  if (failure.isLimited) return classifyLimited(trial, failure)
+  const results = describeResults(trial)
+  if (failure.isLimited) return classifyRateLimit(trial, failure)
   if (failure.port.protocol === 'UDP') return classifyDns(trial, failure)
   if (isErratic(failure)) return classifyErratic(trial, failure)
   const closed = namePorts(ports.filter((port) => !isOpen(port)))
   const failed = `${service.key} accepts no connection to ${closed}${trial.other ? ` at ${trial.address}` : ''}`
   const isPartial = ports.some(isOpen)
-  // Cilium's Gateway works with endpoints that lack its ports, but those have numbers.
+  // A port that the endpoints lack is a certain cause only if it has a name. Cilium's Gateway works although its endpoints lack
+  // its ports, but those have numbers.
   const isCertain = failure.lacksPort && typeof failure.port.targetPort === 'string'
-  const blindness = isCertain || isPartial ? null : whyBlind(trial, failure)
-  if (blindness !== null) {
-    const verdict = { outcome: 'CannotTell', message: `${failed} from here, but ${blindness.caveat}.` } as const
-    return { verdict, ...blindness, place: null, message: `${seen}, but ${blindness.caveat}` }
+  const obstacle = isCertain || isPartial ? null : whyCannotLocate(trial, failure)
+  if (obstacle !== null) {
+    const verdict = { outcome: 'CannotTell', message: `${failed} from here, but ${obstacle.caveat}.` } as const
+    return { verdict, ...obstacle, place: null, message: `${results}, but ${obstacle.caveat}` }
   }
   const { place, because, remedy } = findCause(trial, failure)
   const filter = isCertain || whyUnusable(trial, failure) ? null : findFilter(trial, failure)
@@ -168,19 +177,21 @@ function classifyFailure(trial: Trial, failure: Failure): Classified {
   const look = `at ${PLACES[place]}: ${because}`
   if (caveat === null) {
     const verdict = { outcome: 'Fails', message: `${failed}: look at ${PLACES[place]}.` } as const
-    return { verdict, caveat, place, message: `${seen}. Look ${look}`, remedy }
+    return { verdict, caveat, place, message: `${results}. Look ${look}`, remedy }
   }
-  const hidden = adviseOnHiddenClient(trial, failure)
+  const snatAdvice = adviseOnSourceNat(trial, failure)
   return {
     verdict: { outcome: isPartial ? 'CannotTell' : 'Fails', message: `${failed}; ${caveat}.` },
     caveat,
     place,
-    message: filter === null ? `${seen}. If clients need ${closed}, look ${look}` : `${seen}; ${filter}. If not, look ${look}`,
-    remedy: filter === null ? remedy : `${ALLOW_MACHINE}. If that fails too, ${hidden ? `${hidden}. Otherwise ` : ''}${remedy}`,
+    message:
+      filter === null ? `${results}. If clients need ${closed}, look ${look}` : `${results}; ${filter}. If not, look ${look}`,
+    remedy:
+      filter === null ? remedy : `${ALLOW_MACHINE}. If that fails too, ${snatAdvice ? `${snatAdvice}. Otherwise ` : ''}${remedy}`,
   }
 }
 
-function classifyLimited(trial: Trial, { accepted, port }: Failure): Classified {
+function classifyRateLimit(trial: Trial, { accepted, port }: Failure): Classified {
   const caveat = 'a rate limit probably blocks this machine'
   const message = `${trial.address} port ${port.port} accepted ${countOf(accepted, 'connection')}, and none after that: ${caveat}`
   const remedy = 'exempt this machine from the limit in the firewall or the server, or use doctor --no-connect'
@@ -193,28 +204,28 @@ function classifyLimited(trial: Trial, { accepted, port }: Failure): Classified 
   }
 }
 
-/** UDP has no handshake, so a server that ignores this machine looks like a broken path. */
+/** Classifies a failed DNS query. UDP has no handshake, so a server that ignores this machine looks like a broken path. */
 function classifyDns(trial: Trial, failure: Failure): Classified {
   const failed = `${trial.service.key} leaves DNS queries by UDP unanswered`
-  const blindness = trial.ports.some(isOpen) ? null : whyBlind(trial, failure)
+  const obstacle = trial.ports.some(isOpen) ? null : whyCannotLocate(trial, failure)
   const caveat =
-    blindness?.caveat ??
+    obstacle?.caveat ??
     findFilter(trial, failure) ??
     'the DNS server may serve only certain clients, such as those of its own subnet'
   const verdict = { outcome: 'CannotTell', message: `${failed}; ${caveat}.` } as const
-  const seen = `${describeResults(trial)}; ${caveat}`
-  if (blindness !== null) return { verdict, ...blindness, place: null, message: seen }
+  const results = `${describeResults(trial)}; ${caveat}`
+  if (obstacle !== null) return { verdict, ...obstacle, place: null, message: results }
   const { place, because, remedy } = findCause(trial, failure)
-  const message = `${seen}. If not, look at ${PLACES[place]}: ${because}`
+  const message = `${results}. If not, look at ${PLACES[place]}: ${because}`
   return { verdict, caveat, place, message, remedy: `check which clients the server accepts. Then ${remedy}` }
 }
 
-/** No filter is meant to pass the connections of one client at random, so this needs no caveat. */
+/** Classifies a port that accepts only some connections. There is no caveat: no intended filter passes a client at random. */
 function classifyErratic(trial: Trial, failure: Failure): Classified {
   const { place, because, remedy: test } = findCause(trial, failure)
-  const hidden = adviseOnHiddenClient(trial, failure)
-  const remedy = hidden === undefined ? test : `${hidden}. If that does not help, ${test}`
-  const suspect = hidden === undefined ? '' : `${failure.policy?.name}, and then at `
+  const snatAdvice = adviseOnSourceNat(trial, failure)
+  const remedy = snatAdvice === undefined ? test : `${snatAdvice}. If that does not help, ${test}`
+  const suspect = snatAdvice === undefined ? '' : `${failure.policy?.name}, and then at `
   const share = `${failure.accepted} of ${failure.tried} connections to port ${failure.port.port} work`
   const verdict = {
     outcome: 'Fails',
@@ -229,17 +240,23 @@ function classifyErratic(trial: Trial, failure: Failure): Classified {
   }
 }
 
-/** A policy that admits the clients still drops the connections that a node passes on to another node. */
-function adviseOnHiddenClient({ service }: Trial, failure: Failure): string | undefined {
+/**
+ * With externalTrafficPolicy: Cluster, a node replaces the client's IP with its own. So a NetworkPolicy that admits only the
+ * clients drops the connections that one node forwards to another. Returns the fix if that may be the case.
+ */
+function adviseOnSourceNat({ service }: Trial, failure: Failure): string | undefined {
   const policy = findBlockingPolicy(failure)
   if (policy === undefined || !failure.policy?.selectsPods || service.onlyLocalEndpoints) return undefined
   return `let ${policy} admit the nodes’ addresses, because externalTrafficPolicy: Cluster hides the client’s address. That admits every client, so first list yours in spec.loadBalancerSourceRanges`
 }
 
 /** Says why this machine cannot find the place of the failure. */
-function whyBlind(trial: Trial, { result, atNodePort }: Failure): { readonly caveat: string; readonly remedy: string } | null {
+function whyCannotLocate(
+  trial: Trial,
+  { result, atNodePort }: Failure,
+): { readonly caveat: string; readonly remedy: string } | null {
   const { service, address, node, own, vantage } = trial
-  const moveBecause = (caveat: string) => ({ caveat, remedy: ON_A_CLIENT })
+  const retryOnClient = (caveat: string) => ({ caveat, remedy: ON_A_CLIENT })
   if (node === undefined) {
     const first = result === 'refused' ? 'that the pods listen on the targetPort' : 'the NetworkPolicies of the namespace'
     const remedy = `check ${first}. Then ask an administrator of the cluster to run this command`
@@ -248,12 +265,12 @@ function whyBlind(trial: Trial, { result, atNodePort }: Failure): { readonly cav
   if (!trial.reachesNode && vantage !== 'node')
     return { caveat: 'this machine does not reach the node either', remedy: FROM_AFAR }
   if (!own.some(({ ip }) => familyOf(ip) === familyOf(address)))
-    return moveBecause('this machine has no address of its IP family')
+    return retryOnClient('this machine has no address of its IP family')
   if (vantage !== 'outside' && service.onlyLocalEndpoints)
-    return moveBecause('with externalTrafficPolicy: Local, some proxies drop connections from inside the cluster')
+    return retryOnClient('with externalTrafficPolicy: Local, some proxies drop connections from inside the cluster')
   const isOnOtherLan = trial.inSubnet === true && !findNeighbour(own, address) && findNeighbour(own, node.ip) !== undefined
   return isOnOtherLan && atNodePort?.result !== 'refused'
-    ? moveBecause('the IP is on another network of the nodes than this machine')
+    ? retryOnClient('the IP is on another network of the nodes than this machine')
     : null
 }
 
@@ -268,7 +285,7 @@ function findFilter({ own, address, ports }: Trial, failure: Failure): string | 
   return policy === undefined ? null : `${policy} may block this machine`
 }
 
-/** Names a policy that may block this machine and yet admit clients. One that admits nobody is a cause, and no excuse. */
+/** Names a policy that may block this machine and yet admit clients. `findCause` reports a policy that admits nobody. */
 function findBlockingPolicy({ policy, result, atNodePort }: Failure): string | undefined {
   if (policy?.admitsNobody || atNodePort?.result === 'accepted') return undefined
   // Most CNIs drop what a policy forbids, so a refusal is not blamed on a policy that may be meant for other pods.

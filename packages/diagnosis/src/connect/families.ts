@@ -1,31 +1,32 @@
 /**
- * A dual-stack Service is as good as its worse IP. But many laptops have an IPv6 address and no way to the IPv6 pool, so a failure beside
- * a working IP counts only if something shows that there is a way.
+ * Merges the tests of a dual-stack Service's two IPs. The worse one counts. But many laptops have an IPv6 address and no route to
+ * the IPv6 pool, so a failure beside a working IP counts only if there is a sign of a route.
  */
 import { familyOf, type Ip } from '@clarion/inet'
 import { findNeighbour } from './find-cause.ts'
 import { isAccepted, isOpen, lacksReply, type Trial } from './trial.ts'
 
-function hasWay({ address, ports, own, node, reachesNode, inSubnet }: Trial): boolean {
+/** Whether this machine should reach the IP: a port answered, the IP is in its subnet, or it reaches the node by that family. */
+function hasSignOfRoute({ address, ports, own, node, reachesNode, inSubnet }: Trial): boolean {
   if (ports.some(isOpen) || findNeighbour(own, address) !== undefined) return true
   const reachesByFamily = reachesNode && node !== undefined && familyOf(node.ip) === familyOf(address)
   return reachesByFamily && (inSubnet === true || familyOf(address) === 'ipv4')
 }
 
-/** Each sign of trouble weighs more than all that follow it. */
+/** Rates a trial: the higher number is reported. The signs are the bits of that number, so each outweighs all later ones. */
 function rateTrouble(trial: Trial): number {
   const { ports } = trial
-  const signs = [hasWay(trial), !ports.some(isOpen), !ports.every(isAccepted), ports.some(lacksReply)]
+  const signs = [hasSignOfRoute(trial), !ports.some(isOpen), !ports.every(isAccepted), ports.some(lacksReply)]
   return signs.reduce((sum, isSeen) => 2 * sum + Number(isSeen), 0)
 }
 
 function describeOther(trial: Trial | undefined): NonNullable<Trial['other']>['is'] {
   if (trial === undefined) return 'untested'
-  if (hasWay(trial)) return trial.failure === undefined ? 'working' : 'failing'
+  if (hasSignOfRoute(trial)) return trial.failure === undefined ? 'working' : 'failing'
   return trial.ports.every(({ result }) => result === 'unreachable') ? 'untested' : 'unanswered'
 }
 
-/** Returns the trial that speaks for the Service. There is no second one if this machine lacks its family. */
+/** Returns the worse trial, with the result of the other IP in `other`. `second` is undefined if only one IP was tried. */
 export function joinFamilies(ips: readonly Ip[], first: Trial, second: Trial | undefined): Trial {
   const [worse, better] = second && rateTrouble(second) > rateTrouble(first) ? [second, first] : [first, second]
   const address = ips.find((ip) => familyOf(ip) !== familyOf(worse.address))

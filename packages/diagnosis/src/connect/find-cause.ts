@@ -3,7 +3,8 @@
  *
  *     this machine ── Way ──▶ Node (proxy, firewall, pod network) ──▶ Pod (port)
  *
- * The node port leads to the same pods, but by the node's own address. If all connections to it work, only the way of the external IP is left.
+ * "Way" is the network path. The node port leads to the same pods, but by the node's own IP. So if all connections to the node
+ * port work, the fault must be on the path to the external IP.
  */
 import { BITS, cidrContains, familyOf, type Ip, ipFromInt, ipToInt } from '@clarion/inet'
 import { nameNodes } from '../words/name-nodes.ts'
@@ -31,7 +32,7 @@ export function findCause(trial: Trial, failure: Failure): Cause {
   const { port, result, comparison } = failure
   const atNodePort = failure.atNodePort?.result
   if (failure.lacksPort && atNodePort !== 'accepted') {
-    const remedy = `set targetPort to the name or number of a container port. In an EndpointSlice of your own, name the port as the Service does: ${describeCommand(trial)}`
+    const remedy = `set targetPort to the name or number of a container port. In an EndpointSlice of your own, name the port as the Service does: ${kubectlDescribe(trial)}`
     return { place: 'Pod', because: `no endpoint has its port (targetPort ${port.targetPort})`, remedy }
   }
   const unusable = whyUnusable(trial, failure)
@@ -51,7 +52,7 @@ export function findCause(trial: Trial, failure: Failure): Cause {
     return { place: 'Node', because, remedy: firstAid === undefined ? test : `${firstAid}. To find the cause: ${test}` }
   }
   const because = describeNodePort(trial, failure)
-  if (isOutside && atNodePort === 'accepted') return { place: 'Way', because, remedy: adviseOnWay(trial, failure) }
+  if (isOutside && atNodePort === 'accepted') return { place: 'Way', because, remedy: adviseOnNetworkPath(trial, failure) }
   if (atNodePort === 'accepted') return { place: 'Node', because, remedy: adviseOnNode(trial, failure) }
   const cause: Cause =
     result === 'refused'
@@ -61,8 +62,9 @@ export function findCause(trial: Trial, failure: Failure): Cause {
 }
 
 /**
- * The policy may be right and the targetPort wrong, and some CNIs enforce no policy, so the other test follows.
- * The fix is a new policy, because a rule in the present one would open every pod that it selects.
+ * Blames a NetworkPolicy that admits nobody. The fix of `otherwise` is appended, because the policy may be right and the
+ * targetPort wrong, and some CNIs enforce no policy. It advises a new policy, because a rule in the present one would open every
+ * pod that it selects.
  */
 function blamePolicy({ policy, port: { targetPort } }: Failure, otherwise: Cause): Cause {
   const open = `if targetPort ${targetPort} is right, add a NetworkPolicy that selects only these pods, and admits your clients to that port, and with externalTrafficPolicy: Cluster the nodes too`
@@ -73,35 +75,41 @@ function blamePolicy({ policy, port: { targetPort } }: Failure, otherwise: Cause
   }
 }
 
-const describeCommand = ({ service }: Trial): string => `kubectl -n ${service.namespace} describe service ${service.name}`
+const kubectlDescribe = ({ service }: Trial): string => `kubectl -n ${service.namespace} describe service ${service.name}`
 
 const adviseOnPods = (trial: Trial, { port }: Failure): string =>
-  `check that all pods listen on port ${port.targetPort}, and not only on 127.0.0.1: ${describeCommand(trial)}`
+  `check that all pods listen on port ${port.targetPort}, and not only on 127.0.0.1: ${kubectlDescribe(trial)}`
 
-/** No host can have the first address of a subnet, or the last in IPv4, unless the subnet has only two (RFC 3021, RFC 4291 §2.6.1). */
+/**
+ * Says whether the IP is the network or broadcast address of this machine's subnet. No host can have those, unless the subnet has
+ * only two addresses (RFC 3021, RFC 4291 §2.6.1).
+ */
 export function whyUnusable({ own, address, ports }: Trial, { atNodePort }: Failure): string | undefined {
   const lan = own.find(({ subnet }) => cidrContains(subnet, address) && subnet.length < BITS[subnet.family] - 1)
   if (lan === undefined || ports.some(isOpen)) return undefined
   const { family, first, length } = lan.subnet
   const [offset, name] = [ipToInt(address) - first, `${ipFromInt(first, family)}/${length}`]
   if (family === 'ipv4' && offset === 2n ** BigInt(BITS.ipv4 - length) - 1n) return `the IP is the broadcast address of ${name}`
-  // Some systems do reach the first address, so a node port that fails too says more.
+  // Some systems do reach the network address. So it is not blamed if the node port fails too.
   return offset === 0n && (atNodePort === undefined || isAccepted(atNodePort))
     ? `the IP is the network address of ${name}`
     : undefined
 }
 
-/** Without the speaker's word, a machine on the nodes' LAN knows their subnet. In IPVS mode a node has the IP itself, as a /32. */
+/**
+ * Whether a layer 2 IP is in no subnet of the nodes. If the owner's speaker has not said so, a machine on the nodes' LAN judges
+ * by its own subnet. It ignores the IP itself, which a node in IPVS mode has as a /32.
+ */
 export function isOutsideSubnets({ isRouted, inSubnet, own, node, address }: Trial): boolean {
-  const isNear = own.some(({ ip, subnet }) => ip !== address && cidrContains(subnet, address))
-  if (isRouted || isNear) return false
+  const isInOwnSubnet = own.some(({ ip, subnet }) => ip !== address && cidrContains(subnet, address))
+  if (isRouted || isInOwnSubnet) return false
   return inSubnet === undefined ? findNeighbour(own, node?.ip) !== undefined : !inSubnet
 }
 
 const adviseOnPool = ({ node, address }: Trial): string =>
   `give the pool free IPs of the subnet of ${node?.ip}, or route the pool to the nodes’ LAN. To see the present route: ip route get ${address}`
 
-function adviseOnWay(trial: Trial, failure: Failure): string {
+function adviseOnNetworkPath(trial: Trial, failure: Failure): string {
   const { address, node, isRouted, ports } = trial
   if (!isOpen(failure) && ports.some(isOpen))
     return `open port ${failure.port.port} in the firewalls between this machine and ${node?.name}`
@@ -126,10 +134,11 @@ function adviseOnNode({ vantage, node, service }: Trial, failure: Failure): stri
 function describeNodePort({ node }: Trial, { port, atNodePort: share }: Failure): string {
   if (share === undefined) return 'no node port could be tried to confirm that'
   const words = { accepted: 'works', refused: 'refuses', 'timed out': 'times out', unreachable: 'is unreachable' }
-  const seen = isErratic(share) ? 'fails sometimes' : words[share.result]
-  return `node port ${port.nodePort} of ${node?.name} ${seen}${describeShare(share)}`
+  const symptom = isErratic(share) ? 'fails sometimes' : words[share.result]
+  return `node port ${port.nodePort} of ${node?.name} ${symptom}${describeShare(share)}`
 }
 
+/** Returns a suffix such as " (3 of 8 connections work)". It is empty for a single connection, and if none worked. */
 export function describeShare(share: Share): string {
   return share.tried === 1 || !isOpen(share)
     ? ''

@@ -1,11 +1,12 @@
 /**
- * Decides how many connections each Service gets, and when.
+ * Decides how many test connections each Service gets, and when. There are three phases:
  *
- *     the sample      enough connections to find one broken node, before the others can use up a rate limit
- *     the others      one connection each
- *     their failures  a second trial, beside controls: single connections to Services that have worked
+ * 1. The first SAMPLE_SIZE Services get enough connections to find one broken node. They start early, before the other
+ *    connections can use up a rate limit.
+ * 2. All other Services get one connection each.
+ * 3. Those that failed in phase 2 are tried again, beside "controls": single connections to Services that have worked.
  *
- * If controls fail too, the fault may lie in the number of our connections, so the failures prove nothing. One of many may be a lost packet.
+ * If controls fail too, a rate limit may block this machine, so the failures prove nothing.
  */
 import { setTimeout as delay } from 'node:timers/promises'
 import type { ServiceView } from '@clarion/core'
@@ -13,68 +14,78 @@ import { stagger } from './shares.ts'
 import { isOpen, isTried, type Trial, type Untried } from './trial.ts'
 
 export const SAMPLE_SIZE = 16
+/** With more controls than this, one may fail without suggesting a rate limit, because it may be a lost packet. */
 const FEW_CONTROLS = 4
 const PACE = { headStartMs: 2_000, inSampleMs: 50, betweenServicesMs: 20 }
-const LIMITED = 'Services that had worked failed at the same time, so a rate limit probably blocks this machine'
-const PASSING = 'an earlier connection failed, perhaps because of a rate limit or one broken pod'
+const RATE_LIMIT_DOUBT = 'Services that had worked failed at the same time, so a rate limit probably blocks this machine'
+const EARLIER_FAILURE_DOUBT = 'an earlier connection failed, perhaps because of a rate limit or one broken pod'
 
+/** How thoroughly a Service is tested. `each node` tries each port too, and connects often enough to reach every node's pods. */
 export type Depth = 'one connection' | 'each port' | 'each node'
 export type OnProgress = (done: number, all: number) => void
 type Outcome = Trial | Untried
-type TryService = (view: ServiceView, depth: Depth) => Promise<Outcome>
+type TryService = (service: ServiceView, depth: Depth) => Promise<Outcome>
 
 const hasFailed = (outcome: Outcome | undefined): outcome is Trial =>
   outcome !== undefined && isTried(outcome) && outcome.failure !== undefined
 
-/** The first Services are the sample. */
+/** Tests the Services, and returns their outcomes in the same order. */
 export async function sweepServices(
-  views: readonly ServiceView[],
+  services: readonly ServiceView[],
   tryService: TryService,
   onProgress?: OnProgress,
   { headStartMs, inSampleMs, betweenServicesMs } = PACE,
 ): Promise<readonly Outcome[]> {
-  const [sample, others] = [views.slice(0, SAMPLE_SIZE), views.slice(SAMPLE_SIZE)]
+  const [sample, others] = [services.slice(0, SAMPLE_SIZE), services.slice(SAMPLE_SIZE)]
   const outcomes = new Map<ServiceView, Outcome>()
   let done = 0
-  async function record(view: ServiceView, depth: Depth): Promise<void> {
-    const outcome = await tryService(view, depth)
-    outcomes.set(view, outcome)
-    if (depth !== 'one connection' || !hasFailed(outcome)) onProgress?.(++done, views.length)
+  async function tryAndRecord(service: ServiceView, depth: Depth): Promise<void> {
+    const outcome = await tryService(service, depth)
+    outcomes.set(service, outcome)
+    // A Service that will be retried is not done yet.
+    if (depth !== 'one connection' || !hasFailed(outcome)) onProgress?.(++done, services.length)
   }
 
-  const sampling = stagger(sample, (view) => record(view, 'each node'), inSampleMs)
+  const sampling = stagger(sample, (service) => tryAndRecord(service, 'each node'), inSampleMs)
   await Promise.race([sampling, delay(headStartMs, undefined, { ref: false })])
-  await Promise.all([sampling, stagger(others, (view) => record(view, 'one connection'), betweenServicesMs)])
+  await Promise.all([sampling, stagger(others, (service) => tryAndRecord(service, 'one connection'), betweenServicesMs)])
 
-  const failed = others.filter((view) => hasFailed(outcomes.get(view)))
-  const witnesses = chooseWitnesses(sample, others, outcomes).slice(0, Math.min(failed.length, SAMPLE_SIZE))
+  const failed = others.filter((service) => hasFailed(outcomes.get(service)))
+  const controlServices = chooseControls(sample, others, outcomes).slice(0, Math.min(failed.length, SAMPLE_SIZE))
   const [, controls] = await Promise.all([
-    stagger(failed, (view, i) => record(view, i < SAMPLE_SIZE ? 'each node' : 'each port'), betweenServicesMs),
-    stagger(witnesses, (view) => tryService(view, 'one connection'), (failed.length * betweenServicesMs) / witnesses.length),
+    stagger(failed, (service, i) => tryAndRecord(service, i < SAMPLE_SIZE ? 'each node' : 'each port'), betweenServicesMs),
+    stagger(
+      controlServices,
+      (service) => tryService(service, 'one connection'),
+      (failed.length * betweenServicesMs) / controlServices.length,
+    ),
   ])
   const isLimited = controls.filter(hasFailed).length >= (controls.length > FEW_CONTROLS ? 2 : 1)
   const isBanned = controls.length > 1 && controls.every(hasFailed)
 
-  return views.flatMap((view) => {
-    const outcome = outcomes.get(view)
+  return services.flatMap((service) => {
+    const outcome = outcomes.get(service)
     if (outcome === undefined || !isTried(outcome)) return outcome ?? []
-    const isRetried = failed.includes(view)
-    if (outcome.failure === undefined) return isRetried ? { ...outcome, doubt: PASSING } : outcome
-    return isBanned || (isLimited && isRetried) ? { ...outcome, doubt: LIMITED } : outcome
+    const isRetried = failed.includes(service)
+    if (outcome.failure === undefined) return isRetried ? { ...outcome, doubt: EARLIER_FAILURE_DOUBT } : outcome
+    return isBanned || (isLimited && isRetried) ? { ...outcome, doubt: RATE_LIMIT_DOUBT } : outcome
   })
 }
 
-/** The best witnesses have accepted many connections. A limit may have cut off the whole sample, though, or all of it may be broken. */
-function chooseWitnesses(
+/**
+ * Chooses the Services for control connections. The best have accepted all of many connections. There are fallbacks, because a
+ * rate limit may have cut off the whole sample, or all of it may be broken.
+ */
+function chooseControls(
   sample: readonly ServiceView[],
   others: readonly ServiceView[],
   outcomes: ReadonlyMap<ServiceView, Outcome>,
 ): readonly ServiceView[] {
-  const hasWorked = (view: ServiceView): boolean => {
-    const outcome = outcomes.get(view)
+  const hasWorked = (service: ServiceView): boolean => {
+    const outcome = outcomes.get(service)
     return outcome !== undefined && isTried(outcome) && outcome.ports.every(isOpen) && !outcome.hasOnlyGuardedPorts
   }
   const working = sample.filter(hasWorked)
-  const flawless = working.filter((view) => !hasFailed(outcomes.get(view)))
+  const flawless = working.filter((service) => !hasFailed(outcomes.get(service)))
   return [flawless, working].find(({ length }) => length > 0) ?? others.filter(hasWorked)
 }

@@ -1,4 +1,4 @@
-/** What this machine saw when it connected to a Service, and what follows from it. */
+/** The types of a connection test. A `Trial` has the raw results for one Service, and an `Attempt` the verdict on them. */
 import type { ServiceView } from '@clarion/core'
 import type { Cidr, Ip } from '@clarion/inet'
 import type { DialResult, OwnAddress } from '../cluster/dial.ts'
@@ -12,22 +12,24 @@ export interface Trial {
   readonly address: Ip
   readonly ports: readonly PortResult[]
   readonly untriedPorts: number
-  /** The Service's IP of the other family. It is `unanswered` if it fails, and this machine may merely lack a way to it. */
+  /** The Service's IP of the other family. It is `unanswered` if it fails, but this machine may merely lack a route to it. */
   readonly other?: { readonly address: Ip; readonly is: 'working' | 'failing' | 'unanswered' | 'untested' }
   /** These ports got no connection, because their servers may ban clients. */
   readonly sparedPorts?: readonly ServicePort[]
-  /** The Service must get no further connection, so it cannot serve as a control. */
+  /** All tried ports belong to servers that may ban clients, so sweep.ts must not use the Service for control connections. */
   readonly hasOnlyGuardedPorts?: boolean
+  /** The addresses of this machine. */
   readonly own: readonly OwnAddress[]
   readonly vantage: Vantage
-  /** The owner. A routed address has none, so this is a node with a pod of the Service. */
+  /** The node that owns the IP. With BGP there is no owner, so this is a node with a pod of the Service. */
   readonly node: Pick<NodeAddress, 'name' | 'ip'> | undefined
   /** The node accepted a connection to its own address. */
   readonly reachesNode: boolean
-  /** Sentences about what these connections cannot show. */
+  /** Messages about the faults that these connections cannot show. */
   readonly unproven: readonly string[]
+  /** No node is known to own the IP in layer 2, so it is taken to be announced by BGP. */
   readonly isRouted: boolean
-  /** The owner's speaker says whether its node has the address's subnet. */
+  /** Whether the IP is in a subnet of its owner. It is undefined unless the owner's speaker has reported that. */
   readonly inSubnet: boolean | undefined
   readonly failure: Failure | undefined
   /** Why a failure among many connections may not be the fault of this Service. */
@@ -36,10 +38,11 @@ export interface Trial {
 
 export interface Untried extends Pick<Trial, 'sparedPorts'> {
   readonly service: Pick<ServiceView, 'key'>
+  /** Why the Service was not tested, worded to follow "because". */
   readonly untried: string
 }
 
-/** Another check knows a reason why connections fail. */
+/** A reason for failing connections that another check has found. */
 export interface KnownFault {
   readonly place: 'Way' | 'Node' | 'Pod'
   readonly message: string
@@ -48,16 +51,16 @@ export interface KnownFault {
 
 /** The outcome of several connections to one port. */
 export interface Share {
-  /** It is `accepted` only if all were, and otherwise says how the first failed one ended. */
+  /** The result is `accepted` if all connections were. Otherwise it says how the first failed one ended. */
   readonly result: DialResult
   readonly tried: number
   readonly accepted: number
-  /** The worst that followed a handshake, and the number of connections that ended so. */
+  /** The worst outcome after a handshake. `replyCount` connections ended that way. */
   readonly reply?: Reply | undefined
   readonly replyCount?: number
   /** The codes of the DNS replies, such as REFUSED. */
   readonly dnsCode?: string
-  /** The first connections were accepted, and all later ones failed. */
+  /** The first connections were accepted and all later ones failed, which suggests a rate limit. */
   readonly isLimited?: boolean
 }
 
@@ -69,8 +72,10 @@ export interface PortResult extends Share {
 /** The details of one port that failed. */
 export interface Failure extends Share {
   readonly port: ServicePort
+  /** The results at the port's node port on `Trial.node`, if that was tried. */
   readonly atNodePort: Share | undefined
   readonly comparison?: NodeComparison | undefined
+  /** No EndpointSlice of the Service has this port. */
   readonly lacksPort: boolean
   readonly sourceRanges: readonly Cidr[]
   readonly policy: Policy | undefined
@@ -80,7 +85,7 @@ export interface Failure extends Share {
 export interface NodeComparison {
   readonly failing: readonly string[]
   readonly serving: readonly string[]
-  /** How to move the traffic, and at what price. It is undefined unless the traffic would go to nodes that serve. */
+  /** How to move the traffic, and the side effects. It is undefined unless the traffic would go to nodes that work. */
   readonly firstAid: string | undefined
 }
 
@@ -88,11 +93,11 @@ export interface NodeComparison {
 export interface Verdict {
   readonly outcome: 'Works' | 'Fails' | 'CannotTell'
   readonly message: string
-  /** If it works: sentences about the faults that the test cannot see. */
+  /** With `Works`, these messages name the faults that the test cannot see. */
   readonly unproven?: readonly string[]
 }
 
-/** `-o json` prints it. */
+/** The evaluated connection test of one Service. `-o json` prints it. */
 export interface Attempt {
   readonly service: string
   /** `Reached`: at least one connection was accepted. `Failed`: none was. */
@@ -101,11 +106,13 @@ export interface Attempt {
   /** Why the result may not hold for clients. A failure with a caveat does not change the exit code of `doctor`. */
   readonly caveat: string | null
   readonly ports: readonly PortResult[]
+  /** Where the fault seems to be. `Way` is the network path to the node. */
   readonly place: 'Way' | 'Node' | 'Pod' | null
   readonly message: string
   readonly remedy: string | null
 }
 
+// A port is "accepted" if all connections to it worked, "open" if at least one did, and "erratic" if only some did.
 export const isAccepted = ({ result }: Pick<Share, 'result'>): boolean => result === 'accepted'
 export const isOpen = ({ accepted }: Share): boolean => accepted > 0
 export const isErratic = (share: Share): boolean => isOpen(share) && !isAccepted(share)

@@ -20,44 +20,45 @@ import { findNode, findVantage, type NodeAddress, reachNode } from './vantage.ts
 
 export const MAX_PORTS = 16
 export const PORTS_UNREAD = 'its ports could not be read from the API server'
-/** If only one port is tried, it is the one whose reply proves the most. */
-const BEST_REQUESTS = ['tls', 'http', 'dns', 'none']
+/** If only one port is tried, this order chooses it. A reply to an earlier request proves more. */
+const REQUESTS_BY_PREFERENCE = ['tls', 'http', 'dns', 'none']
 const ONE_CONNECTION = `Beyond a sample of ${SAMPLE_SIZE}, each Service got only one connection.`
 
-interface Knowledge {
+interface TrialContext {
   readonly states: readonly SpeakerState[]
   readonly owners: readonly OwnerReport[]
   /** Ports whose servers ban clients are tried only for these Services, which are the same in each round of `doctor --wait`. */
   readonly sample: readonly ServiceKey[]
   /** Only this port is tried. */
   readonly port?: number | undefined
-  /** Without it, the nodes are not compared. */
+  /** The model of the cluster that `compareNodes` needs. Without it, the nodes are not compared. */
   readonly site?: Site | undefined
   readonly onProgress?: OnProgress | undefined
 }
 
 type TriedPort = Share & { readonly port: ServicePort }
 
-/** The addresses in `view.ips` are those that may be tried. */
+/** Tests the Services. To test only some IPs of a Service, pass a copy with fewer `ips`. */
 export async function tryServices(
-  views: readonly ServiceView[],
+  services: readonly ServiceView[],
   { client, facts }: ClusterConnection,
-  { states, owners, sample, port: only, site, onProgress }: Knowledge,
+  { states, owners, sample, port: only, site, onProgress }: TrialContext,
   network = { exchange, reachNode },
 ): Promise<readonly (Trial | Untried)[]> {
-  if (client === undefined) return views.map((service) => ({ service, untried: 'a folder has no proxy' }))
+  if (client === undefined) return services.map((service) => ({ service, untried: 'a folder has no proxy' }))
   const [answering, own, list] = [indexAnswering(states), listOwnAddresses(), openLists(client)]
   const vantage = findVantage(facts, own, process.env)
-  const reached = new Map<string, Promise<boolean>>()
+  const reachabilityByIp = new Map<string, Promise<boolean>>()
 
   function reachOnce(node: NodeAddress): Promise<boolean> {
-    const reaching = reached.get(node.ip) ?? network.reachNode(node)
-    reached.set(node.ip, reaching)
+    const reaching = reachabilityByIp.get(node.ip) ?? network.reachNode(node)
+    reachabilityByIp.set(node.ip, reaching)
     return reaching
   }
 
+  /** Collects the clues to why a port failed: its node port, the EndpointSlices and the network policies. */
   async function examinePort(
-    view: ServiceView,
+    service: ServiceView,
     spec: ServiceSpec,
     failed: TriedPort,
     { address, node, dials, depth }: { address: Ip; node: NodeAddress | undefined; dials: number; depth: Depth },
@@ -69,54 +70,56 @@ export async function tryServices(
       at && nodePort && familyOf(at.ip) === familyOf(address)
         ? dialOften(() => network.exchange(at.ip, nodePort, port), isGuarded(port) ? 1 : 2 * dials)
         : undefined
-    const ofOwner = tryNodePort(node)
-    const tryNode = (name: string) => (name === node?.name ? ofOwner : tryNodePort(findNode(name, address, facts)))
+    const ownerResult = tryNodePort(node)
+    const tryNode = (name: string) => (name === node?.name ? ownerResult : tryNodePort(findNode(name, address, facts)))
     const mayCompare = depth === 'each node' && vantage === 'outside' && !isGuarded(port)
     const [atNodePort, comparison, lacksPort, policy] = await Promise.all([
-      ofOwner,
-      site && mayCompare ? compareNodes(site, view, tryNode) : undefined,
-      endpointsLackPort(view, port, list),
-      findPolicy(view, { selector: spec.selector, port, family: familyOf(address) }, list),
+      ownerResult,
+      site && mayCompare ? compareNodes(site, service, tryNode) : undefined,
+      endpointsLackPort(service, port, list),
+      findPolicy(service, { selector: spec.selector, port, family: familyOf(address) }, list),
     ])
     return { ...failed, atNodePort, comparison, lacksPort, policy, sourceRanges: spec.sourceRanges }
   }
 
-  async function tryService(view: ServiceView, depth: Depth): Promise<Trial | Untried> {
-    const [first = view.ips[0], second] = view.ips.filter((serviceIp) =>
+  async function tryService(service: ServiceView, depth: Depth): Promise<Trial | Untried> {
+    // Only the IP families that this machine has are tried. If it has none of them, the first IP is tried anyway.
+    const [first = service.ips[0], second] = service.ips.filter((serviceIp) =>
       own.some(({ ip }) => familyOf(ip) === familyOf(serviceIp)),
     )
-    if (first === undefined) return { service: view, untried: 'it has no IP' }
-    const [trial, other] = await Promise.all([tryAddress(view, first, depth), second && tryAddress(view, second, depth)])
-    return isTried(trial) ? joinFamilies(view.ips, trial, other && isTried(other) ? other : undefined) : trial
+    if (first === undefined) return { service: service, untried: 'it has no IP' }
+    const [trial, other] = await Promise.all([tryAddress(service, first, depth), second && tryAddress(service, second, depth)])
+    return isTried(trial) ? joinFamilies(service.ips, trial, other && isTried(other) ? other : undefined) : trial
   }
 
-  async function tryAddress(view: ServiceView, address: Ip, depth: Depth): Promise<Trial | Untried> {
-    const leaveOut = (untried: string): Untried => ({ service: view, untried })
-    const spec = await readSpec(view, list)
+  async function tryAddress(service: ServiceView, address: Ip, depth: Depth): Promise<Trial | Untried> {
+    const leaveOut = (untried: string): Untried => ({ service: service, untried })
+    const spec = await readSpec(service, list)
     if (spec === undefined) return leaveOut(PORTS_UNREAD)
     const wanted = spec.ports.filter(({ port }) => only === undefined || port === only)
     const testable = wanted.filter(chooseRequest)
     if (testable.length === 0) return leaveOut(wanted.length === 0 ? `it has no port ${only}` : 'only TCP and DNS can be tested')
-    const sparedPorts = depth === 'each node' && sample.includes(view.key) ? [] : testable.filter(isGuarded)
+    const sparedPorts = depth === 'each node' && sample.includes(service.key) ? [] : testable.filter(isGuarded)
     const ports = testable.filter((port) => !sparedPorts.includes(port))
     if (ports.length === 0) return { ...leaveOut('its server may ban clients that do not log in'), sparedPorts }
     const owner = owners.find((candidate) => candidate.address === address && candidate.node !== null)
-    const pods = countPodsByNode(facts.endpoints.get(view.key))
+    const pods = countPodsByNode(facts.endpoints.get(service.key))
     const [anyNode = ''] = [...pods.keys(), ...facts.nodes.keys()]
     const node = findNode(owner?.standsInFor ?? owner?.node ?? anyNode, address, facts)
     const reaching = node !== undefined && reachOnce(node)
-    const needed = view.onlyLocalEndpoints && owner !== undefined ? 1 : countNeededDials([...pods.values()])
-    const dials = spec.hasAffinity || depth !== 'each node' ? 1 : needed
+    // With externalTrafficPolicy: Local in layer 2, all connections stay on the owner, so more would reach no other node.
+    const neededDials = service.onlyLocalEndpoints && owner !== undefined ? 1 : countNeededDials([...pods.values()])
+    const dials = spec.hasAffinity || depth !== 'each node' ? 1 : neededDials
     const chosen =
       depth === 'one connection' ? ports.toSorted((a, b) => ratePort(a) - ratePort(b)).slice(0, 1) : ports.slice(0, MAX_PORTS)
     const tried = await tryPorts((port) => network.exchange(address, port.port, port), chosen, dials)
     // UDP may go unanswered on purpose, so a failure of TCP says more.
     const failed = tried.filter((attempt) => !isAccepted(attempt))
-    const ofTcp = failed.filter(({ port }) => port.protocol === 'TCP')
-    const closed = ofTcp.find(isErratic) ?? ofTcp[0] ?? failed[0]
-    const failure = closed && (await examinePort(view, spec, closed, { address, node, dials, depth }))
+    const tcpFailures = failed.filter(({ port }) => port.protocol === 'TCP')
+    const portToExamine = tcpFailures.find(isErratic) ?? tcpFailures[0] ?? failed[0]
+    const failure = portToExamine && (await examinePort(service, spec, portToExamine, { address, node, dials, depth }))
     return {
-      service: view,
+      service: service,
       address,
       ports: tried.map(({ port: { port, protocol }, ...share }) => ({ port, protocol, ...share })),
       untriedPorts: testable.length - tried.length,
@@ -126,31 +129,35 @@ export async function tryServices(
       vantage,
       node,
       reachesNode: (await reaching) || Boolean(failure?.atNodePort?.accepted),
-      unproven: depth === 'one connection' ? [ONE_CONNECTION] : listUnproven(view.key, { ...spec, ports: wanted }, tried, needed),
+      unproven:
+        depth === 'one connection' ? [ONE_CONNECTION] : listUnproven(service.key, { ...spec, ports: wanted }, tried, neededDials),
       isRouted: owner === undefined,
       inSubnet: answering.get(address)?.[0]?.inSubnet,
       failure,
     }
   }
-  return await sweepServices(views, tryService, onProgress)
+  return await sweepServices(services, tryService, onProgress)
 }
 
 const ratePort = (port: ServicePort): number =>
-  port.protocol === 'UDP' ? BEST_REQUESTS.length : BEST_REQUESTS.indexOf(chooseRequest(port) ?? 'none')
+  port.protocol === 'UDP' ? REQUESTS_BY_PREFERENCE.length : REQUESTS_BY_PREFERENCE.indexOf(chooseRequest(port) ?? 'none')
 
-/** Each port gets one connection. Then the lowest port that worked and the lowest that failed get the others. */
+/**
+ * Each port gets one connection. Then the lowest port that worked and the lowest that failed get more, up to `dials`. Ports whose
+ * servers may ban clients get no more.
+ */
 async function tryPorts(
-  once: (port: ServicePort) => Promise<Exchanged>,
+  dialOnce: (port: ServicePort) => Promise<Exchanged>,
   ports: readonly ServicePort[],
   dials: number,
 ): Promise<readonly TriedPort[]> {
-  const first = await stagger(ports, async (port) => ({ port, ...(await once(port)) }))
-  const open = first.filter(({ port }) => !isGuarded(port))
-  const chosen = [open.find(isAccepted), open.find((attempt) => !isAccepted(attempt))]
+  const firstAttempts = await stagger(ports, async (port) => ({ port, ...(await dialOnce(port)) }))
+  const repeatable = firstAttempts.filter(({ port }) => !isGuarded(port))
+  const chosen = [repeatable.find(isAccepted), repeatable.find((attempt) => !isAccepted(attempt))]
   return Promise.all(
-    first.map(async (attempt) => ({
+    firstAttempts.map(async (attempt) => ({
       port: attempt.port,
-      ...(await dialOften(() => once(attempt.port), chosen.includes(attempt) ? dials : 1, [attempt])),
+      ...(await dialOften(() => dialOnce(attempt.port), chosen.includes(attempt) ? dials : 1, [attempt])),
     })),
   )
 }

@@ -1,11 +1,11 @@
-/** The speakers miss a dead node, but also one on which only the speaker has crashed. */
+/** Tells a dead node from one on which only the speaker has crashed. The other speakers report both as lost. */
 import type { ClusterFacts } from '@clarion/cluster'
 import type { ServiceView } from '@clarion/core'
 import { dialNode } from '../cluster/dial.ts'
 import { countPodsByNode } from '../cluster/ready-pods.ts'
 import { type ClusterSurvey, listLost } from './survey.ts'
 
-const MAX_DIALLED = 50
+const MAX_DIALLED_NODES = 50
 
 /** Takes the nodes whose speakers are lost. Returns those that show no sign of life, and that Kubernetes still takes for ready. */
 export async function findLifeless(
@@ -16,14 +16,17 @@ export async function findLifeless(
   const unnoticed = [...speakers.values()]
     .filter(({ node }) => lost.includes(node) && !nodes.get(node)?.notReady)
     .filter(({ state, stoppedBy }) => state === 'ready' && stoppedBy === undefined) // Only a living kubelet reports anything else.
-  const dialling = unnoticed.slice(0, MAX_DIALLED).map(async (pod) => {
+  const dialling = unnoticed.slice(0, MAX_DIALLED_NODES).map(async (pod) => {
     const result = await dial(pod)
     return result === 'accepted' || result === 'refused' ? [] : pod.node
   })
   return new Set((await Promise.all(dialling)).flat())
 }
 
-/** A node is dead before and after Kubernetes notices it. One that the speakers still hear has only lost its kubelet. */
+/**
+ * Returns the dead nodes: those from `findLifeless`, which Kubernetes has not noticed yet, and the NotReady ones. A NotReady node
+ * that the speakers still hear has only lost its kubelet.
+ */
 export function findDeadNodes({ connection, speakers }: ClusterSurvey, lifeless: ReadonlySet<string>): ReadonlySet<string> {
   const lost = listLost(speakers.nodes)
   const isHeard = (node: string) => speakers.isLive && !lost.includes(node) && speakers.nodes.some(({ name }) => name === node)
@@ -31,7 +34,7 @@ export function findDeadNodes({ connection, speakers }: ClusterSurvey, lifeless:
   return new Set([...lost.filter((name) => lifeless.has(name)), ...noticed.map(({ name }) => name)])
 }
 
-/** The Services that may have a ready endpoint on one of these nodes. An endpoint without a node's name may have a node's address. */
+/** Lists the Services that may have a ready endpoint on a dead node. That includes endpoints without a nodeName. */
 export function listExposed({ connection, services }: ClusterSurvey, dead: ReadonlySet<string>): readonly ServiceView[] {
   if (dead.size === 0) return []
   return [...services.announced, ...services.unanswered].filter(({ key }) => {

@@ -1,8 +1,8 @@
 /**
  * Gathers everything that the checks evaluate, in three steps. A field that a step has not filled says why.
  *
- *     survey       objects and the speakers' reports          the page follows them
- *     inspection   further objects, and the pods' own words   the page repeats it from time to time
+ *     survey       objects and the speakers' reports          the web page watches them
+ *     inspection   further objects, and queries to the pods   the web page repeats it from time to time
  *     probes       packets from this machine, and a dry run   only `doctor` and `explain --connect` send them
  */
 
@@ -34,24 +34,27 @@ import { type ClusterSurvey, hasNoLeader, listLost, surveyOnce } from './survey.
 export interface Evidence extends ClusterSurvey, Inspection, Probes {
   /** Whether a Service is in the scope of the command. */
   readonly includes: (key: ServiceKey) => boolean
-  /** The one Service that is explained. */
+  /** The Service that `explain` was asked about. */
   readonly focus: Reading<{ readonly view: ServiceView; readonly decided: Decided }>
   readonly deadNodes: ReadonlySet<string>
-  /** The verdicts of the speakers that are not lost. */
+  /** The failed health checks that speakers report for their nodes. Lost nodes are left out. */
   readonly health: HealthByNode
   readonly now: number
 }
 
-/** The speakers' streams to the page lack the state of gossip and heartbeats, so their full answers belong here. */
+/**
+ * The evidence that takes extra requests. It includes the speakers' answers to `/state`, because the streams that the web page
+ * follows lack the state of gossip and heartbeats.
+ */
 export interface Inspection extends SpeakerStates {
-  /** The page does not follow the flags of the pods, so these replace those that its connection has read at the start. */
+  /** The pods and their flags. They replace `connection.installation`, which a long-running command reads only at its start. */
   readonly installation: Reading<Installation>
   readonly controllers: Reading<readonly ControllerState[]>
   /** The workloads of the Services without a ready pod. */
   readonly workloads: Workloads
   readonly neighbours: Reading<Neighbours>
   readonly calicoRouters: Reading<readonly Rival[]>
-  /** They are read only while another program holds a session. */
+  /** The objects of frr-k8s. They are read only while a speaker reports that another program has its BGP session. */
   readonly frrConfigurations: Reading<readonly FrrConfiguration[]>
   readonly markingRole: Reading<{ readonly exists: boolean }>
   /** The nodes with a lost speaker whose machines do not answer either. */
@@ -81,7 +84,10 @@ export const NOT_INSPECTED: Inspection = {
   backends: UNASKED,
 }
 
-/** The inspection may be older than the survey, so it does not count for a node that has come or gone since. */
+/**
+ * Merges a survey and an inspection. The inspection may be older, so it is ignored for a node that was lost or has returned
+ * since.
+ */
 export function joinEvidence(survey: ClusterSurvey, inspection = NOT_INSPECTED): Evidence {
   const lost = listLost(survey.speakers.nodes)
   const states = inspection.states.filter(({ node }) => !lost.includes(node))
@@ -96,7 +102,7 @@ export function joinEvidence(survey: ClusterSurvey, inspection = NOT_INSPECTED):
   return { ...survey, ...inspection, ...probes, ...present, focus: UNASKED, includes: () => true, now: Date.now() }
 }
 
-/** With `only`, the scope is one Service. Otherwise it is the namespace of -n, or the whole cluster. */
+/** Runs the survey and the inspection. The scope is the Service `only`, or else the namespace of -n, or the whole cluster. */
 export async function gatherEvidence(
   connection: ClusterConnection,
   answers: SpeakerStates,
@@ -107,7 +113,7 @@ export async function gatherEvidence(
   if (findForbidden(connection)) return { ...joinEvidence(survey, { ...NOT_INSPECTED, ...answers }), includes }
   const inspection = await inspectCluster(survey, answers)
   const leader = ifRead(inspection.controllers)?.find(({ pod }) => pod === leaderOf(connection.lease))
-  // A renewal takes seconds, and a Service that has its address does not depend on it.
+  // Waiting for a renewal of the Lease takes seconds. It is skipped for one Service that has its IP, and so needs no controller.
   const needsLeader = only === undefined || survey.services.waiting.length > 0
   const lease = needsLeader ? await confirmLease(connection, leader?.missing?.length === 0) : connection.lease
   return { ...joinEvidence(survey, inspection), includes, connection: { ...connection, lease } }
@@ -148,10 +154,10 @@ async function readMarkingRole(client: ApiClient): Promise<Inspection['markingRo
   return answer.ok || answer.status === 404 ? { exists: answer.ok } : { failure: answer.message }
 }
 
-/** Behind a firewall that drops, the call would outlast our client's timeout. */
+/** The timeout of the dry run. Without it, a webhook behind a firewall that drops packets would outlast our client's timeout. */
 export const WEBHOOK_SECONDS = 5
 
-/** Only the API server knows whether it reaches the webhook. A dry run makes it call, and stores nothing. */
+/** Makes the API server call the webhook, by creating an L2Advertisement in a dry run. Only that shows whether it reaches it. */
 export async function probeWebhook(connection: ClusterConnection): Promise<Probes['webhook']> {
   const { client, namespace } = connection
   if (client === undefined) return IN_FOLDER
@@ -161,11 +167,12 @@ export async function probeWebhook(connection: ClusterConnection): Promise<Probe
   return { answer: await client.request({ method: 'POST', path, body }) }
 }
 
+/** At most this many Services get test connections. */
 export const MAX_TRIED = 500
 
 export interface Sample {
   readonly trials: readonly (Trial | Untried)[]
-  /** The Services that were too many. */
+  /** The Services beyond MAX_TRIED, which were not tested. */
   readonly others: readonly ServiceKey[]
 }
 
@@ -178,25 +185,26 @@ export interface ProbeOptions {
   readonly onProgress?: OnProgress
 }
 
-/** Tries the announced Services, or those with the named addresses. Each pool gets its turn, because pools fail as a whole. */
+/** Connects to the announced Services, or to those with the `named` IPs. */
 export async function probeServices(
   { services, connection, states, speakers, deadNodes, health, allocation: { config } }: Evidence,
   named: readonly Ip[],
   { port, memory = new TrialMemory(), isLast = true, onProgress }: ProbeOptions,
 ): Promise<Sample> {
-  const views = services.announced
-    .map((view) => ({ ...view, ips: view.ips.filter((ip) => named.length === 0 || named.includes(ip)) }))
-    .filter((view) => view.ips.length > 0)
-  const inTurn = [...Map.groupBy(views, ({ allocatedFromPool }) => allocatedFromPool).values()]
+  const targets = services.announced
+    .map((service) => ({ ...service, ips: service.ips.filter((ip) => named.length === 0 || named.includes(ip)) }))
+    .filter((service) => service.ips.length > 0)
+  // The Services are taken round-robin from their pools, so that the sample covers each pool: pools tend to fail as a whole.
+  const roundRobin = [...Map.groupBy(targets, ({ allocatedFromPool }) => allocatedFromPool).values()]
     .flatMap((ofPool) => [...ofPool.entries()])
     .sort(([a], [b]) => a - b)
-    .map(([, view]) => view)
-  // A node that has only lost the API server is not ready, and yet keeps its IPs.
+    .map(([, service]) => service)
+  // NotReady nodes count too, unless they are dead: a node that has only lost the API server keeps its IPs.
   const living = new Set(connection.facts.nodes.keys().filter((node) => !deadNodes.has(node)))
   const site = config && { ...describeSite(connection, config, assumeBackends(connection.facts), living), health }
-  const sample = inTurn.slice(0, SAMPLE_SIZE).map(({ key }) => key)
-  // A comparison of nodes reaches pods that work, so it is made only once.
-  const knowledge = { states, owners: speakers.owners, sample, port, site: isLast ? site : undefined, onProgress }
-  const trials = await memory.tryDue(inTurn.slice(0, MAX_TRIED), isLast, (due) => tryServices(due, connection, knowledge))
-  return { trials, others: inTurn.slice(MAX_TRIED).map(({ key }) => key) }
+  const sample = roundRobin.slice(0, SAMPLE_SIZE).map(({ key }) => key)
+  // Nodes are compared only in the last round, because those connections reach working pods, which may count them.
+  const context = { states, owners: speakers.owners, sample, port, site: isLast ? site : undefined, onProgress }
+  const trials = await memory.tryDue(roundRobin.slice(0, MAX_TRIED), isLast, (due) => tryServices(due, connection, context))
+  return { trials, others: roundRobin.slice(MAX_TRIED).map(({ key }) => key) }
 }

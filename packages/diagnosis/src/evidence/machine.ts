@@ -17,8 +17,9 @@ import { askByRoute, type RoutedAnswers } from './ask-by-route.ts'
 import { type ArpAnswer, announcingLinks, askArp } from './ask-lan.ts'
 import { type ClusterSurvey, hasOtherAnnouncer, listUnannounced } from './survey.ts'
 
-const MAX_ASKED = 16 // addresses of a family, if none is named
-const MAX_BY_ROUTE = 64
+/** Unless the user names IPs, this many of each family are probed. */
+const MAX_IPS_PER_FAMILY = 16
+const MAX_PINGED_IPS = 64
 const MAX_NODES_TRIED = 5
 const MAX_GOSSIP_PORTS = 50
 const GOSSIP_WITHIN_MS = 2_000
@@ -43,6 +44,7 @@ export interface Machine {
   /** The user has named the addresses, so they should answer wherever this machine stands. */
   readonly isNamed: boolean
   readonly read: ReadText
+  /** Why no packet socket can be opened, if that is so. */
   readonly packetFault: LinkFault | undefined
   readonly netlinkFault: LinkFault | undefined
   readonly subnets: readonly Cidr[]
@@ -53,7 +55,9 @@ export interface Machine {
   /** These addresses are on no LAN of this machine, so it has not asked for them by ARP. */
   readonly far: readonly Ip[]
   readonly arp: Reading<readonly ArpAnswer[]>
+  /** The results of the pings, one for each IP family. */
   readonly byRoute: readonly Reading<RoutedAnswers>[]
+  /** How many IPs were too many to ping. It is zero or negative if all were pinged. */
   readonly unaskedByRoute: number
 }
 
@@ -74,13 +78,13 @@ export async function probeMachine(
   const addresses = [...new Set(isNamed ? named : chooseAddresses(survey))]
   // If no address of a node is known, this machine may be one.
   const isElsewhere = here === undefined && listNodeIps(facts).length > 0 && findVantage(facts, own, process.env) !== 'node'
-  const mayBeAway = isElsewhere && !isNamed
+  const mayBeOnOtherLan = isElsewhere && !isNamed
   const selections = listSelections(connection, here?.node)
   const links = await announcingLinks(new Set(selections.flatMap(({ interfaces }) => (interfaces === 'all' ? [] : interfaces))))
-  const routed = new Set(survey.speakers.owners.flatMap(({ from, address }) => (from === 'bgp' ? address : [])))
-  const onLan = isNamed || !hasOtherAnnouncer(connection) ? addresses.filter((ip) => isIpv4(ip) && !routed.has(ip)) : []
-  const far = onLan.filter((ip) => mayBeAway && !links?.counting.some((link) => isInSubnet(link, ip)))
-  const near = onLan.filter((ip) => !far.includes(ip))
+  const bgpIps = new Set(survey.speakers.owners.flatMap(({ from, address }) => (from === 'bgp' ? address : [])))
+  const layer2Ips = isNamed || !hasOtherAnnouncer(connection) ? addresses.filter((ip) => isIpv4(ip) && !bgpIps.has(ip)) : []
+  const far = layer2Ips.filter((ip) => mayBeOnOtherLan && !links?.counting.some((link) => isInSubnet(link, ip)))
+  const arpTargets = layer2Ips.filter((ip) => !far.includes(ip))
   const known = {
     isOwn: (ip: Ip) => listOwnLinks(here, ip).length > 0,
     ofNodes: listNodeIps(facts),
@@ -93,10 +97,10 @@ export async function probeMachine(
         .take(isElsewhere ? 0 : MAX_GOSSIP_PORTS)
         .map(probeGossipPort),
     ),
-    askByRoute(addresses.slice(0, MAX_BY_ROUTE)),
-    links ? askArp(near, links.counting, known) : { failure: 'its interfaces cannot be listed' },
+    askByRoute(addresses.slice(0, MAX_PINGED_IPS)),
+    links ? askArp(arpTargets, links.counting, known) : { failure: 'its interfaces cannot be listed' },
   ])
-  const arp = mayBeAway ? await doubtOtherLan(answers, facts) : answers
+  const arp = mayBeOnOtherLan ? await discardIfOnOtherLan(answers, facts) : answers
   const place = {
     here,
     isElsewhere,
@@ -104,13 +108,13 @@ export async function probeMachine(
     subnets: own.map(({ subnet }) => subnet),
     links,
     selections,
-    usesBgp: routed.size > 0,
+    usesBgp: bgpIps.size > 0,
   }
   const kernel = { read: readText, packetFault: packetSocketFault(), netlinkFault: netlinkFault() }
-  return { ...place, ...kernel, gossipPorts, far, arp, byRoute, unaskedByRoute: addresses.length - MAX_BY_ROUTE }
+  return { ...place, ...kernel, gossipPorts, far, arp, byRoute, unaskedByRoute: addresses.length - MAX_PINGED_IPS }
 }
 
-/** The links on which this machine's own speaker answers for an address. It does not hear its own machine there. */
+/** Lists the links on which this machine's speaker answers for the IP. That speaker does not see this machine's ARP requests. */
 export const listOwnLinks = (here: SpeakerState | undefined, ip: Ip): readonly string[] =>
   here?.addresses.items.find(({ address, owner }) => address === ip && owner === here.node)?.interfaces ?? []
 
@@ -123,8 +127,8 @@ export async function probeGossipPort(pod: SpeakerPodView): Promise<GossipPort> 
   return { pod, tcp, udp }
 }
 
-/** A LAN at home often has the same subnet as the nodes. */
-async function doubtOtherLan(arp: Machine['arp'], { speakers }: ClusterFacts): Promise<Machine['arp']> {
+/** Discards suspicious ARP results if this machine reaches no node. A LAN at home often has the same subnet as the nodes. */
+async function discardIfOnOtherLan(arp: Machine['arp'], { speakers }: ClusterFacts): Promise<Machine['arp']> {
   if (isUnread(arp) || arp.every(({ macs }) => macs.size === 1)) return arp
   const reached = await Promise.all(speakers.values().take(MAX_NODES_TRIED).map(reachNode))
   return reached.includes(true)
@@ -134,11 +138,13 @@ async function doubtOtherLan(arp: Machine['arp'], { speakers }: ClusterFacts): P
 
 const isIpv4 = (ip: Ip): boolean => familyOf(ip) === 'ipv4'
 
-/** It leaves out the Services that another check reports as not announced. */
+/** Chooses the IPs to probe. It leaves out the Services that another check reports as not announced. */
 function chooseAddresses(survey: ClusterSurvey): readonly Ip[] {
-  const silent = new Set(survey.allocation.isBlind ? [] : listUnannounced(survey))
-  const all = [...survey.services.announced, ...survey.services.unanswered].flatMap((view) => (silent.has(view) ? [] : view.ips))
-  return [all.filter(isIpv4), all.filter((ip) => !isIpv4(ip))].flatMap((ips) => ips.slice(0, MAX_ASKED))
+  const unannounced = new Set(survey.allocation.isBlind ? [] : listUnannounced(survey))
+  const all = [...survey.services.announced, ...survey.services.unanswered].flatMap((service) =>
+    unannounced.has(service) ? [] : service.ips,
+  )
+  return [all.filter(isIpv4), all.filter((ip) => !isIpv4(ip))].flatMap((ips) => ips.slice(0, MAX_IPS_PER_FAMILY))
 }
 
 /** Lists the addresses for which the node may have to answer, also those that another node has now. */
@@ -148,8 +154,10 @@ function listSelections(connection: ClusterConnection, name: string | undefined)
   const config = node && decideCluster(connection).config
   if (node === undefined || config === undefined) return []
   return [...services.keys()].flatMap((key) => {
-    const decided = announce({ ...toAnnounceFacts(connection, config), ignoreExcludeLB: true }, key, rank)
-    return 'why' in decided ? [] : decided.ips.map((address) => ({ address, interfaces: interfacesOn(decided, node) }))
+    const announcement = announce({ ...toAnnounceFacts(connection, config), ignoreExcludeLB: true }, key, rank)
+    return 'why' in announcement
+      ? []
+      : announcement.ips.map((address) => ({ address, interfaces: interfacesOn(announcement, node) }))
   })
 }
 

@@ -1,4 +1,4 @@
-/** The part of the evidence that the page keeps up to date: the objects, the controller’s decisions, and the speakers’ reports. */
+/** The evidence that the web page keeps up to date: the objects, the controller's decisions, and the speakers' reports. */
 
 import {
   answers,
@@ -40,7 +40,9 @@ export interface Assignments extends Pick<Decided, 'config' | 'faults' | 'bgpFau
   readonly isBlind: boolean
   /** The Services of Clarion's class. */
   readonly services: readonly ServiceView[]
+  /** The objects that match no present pool. */
   readonly unmatched: readonly Unmatched[]
+  /** Why a Service does not get what it requests, by its key. */
   readonly refusals: ReadonlyMap<string, Reason>
 }
 
@@ -57,7 +59,7 @@ export function listAssignments(connection: ClusterConnection, decided: Decided)
     const words = cause && { message: `${reason.message}, and ${cause.message}`, remedy: remedyFor(cause.refusal, namespace) }
     refusals.set(key, { ...reason, ...words })
   }
-  const services = [...facts.services.values()].filter((view) => isHandled(view, connection))
+  const services = [...facts.services.values()].filter((service) => isHandled(service, connection))
   const isBlind = NEEDED.some((kind) => unread.has(kind))
   return {
     config,
@@ -72,7 +74,10 @@ export function listAssignments(connection: ClusterConnection, decided: Decided)
   }
 }
 
-/** `waiting` has no address. `idle` has no ready pod, which is no fault of the load balancer. */
+/**
+ * The Services by state. `waiting` ones have no IP. `idle` ones have no ready pod, which is no fault of the load balancer.
+ * `unanswered` ones have both, but no node is known to announce them.
+ */
 export type ServiceGroups = Readonly<Record<'announced' | 'waiting' | 'idle' | 'unanswered', readonly ServiceView[]>>
 
 export function groupServices(
@@ -81,7 +86,8 @@ export function groupServices(
   owners: readonly OwnerReport[],
 ): ServiceGroups {
   const { facts, unread } = connection
-  // A node without power cannot delete its ServiceL2Status, and one whose kubelet has stopped still answers. The other speakers know which.
+  // A NotReady node may be dead and have left its ServiceL2Status behind, or it may still answer without its kubelet. So its
+  // status counts until another speaker reports that the Service is unanswered.
   const isOutdated = ({ from, node, service }: OwnerReport) =>
     from === 'status' &&
     facts.nodes.get(node ?? '')?.notReady === true &&
@@ -90,16 +96,19 @@ export function groupServices(
   // Routers may get only one IP of a dual-stack Service. It is announced then, and a check names the other IP.
   for (const { from, service } of owners) if (from === 'bgp') unowned.delete(service)
   const isDelegated = hasOtherAnnouncer(connection)
-  const standingOf = ({ key, ips }: ServiceView): keyof ServiceGroups => {
+  const groupOf = ({ key, ips }: ServiceView): keyof ServiceGroups => {
     if (ips.length === 0) return 'waiting'
     // This comes before the owners, because a stopped Service may share the IP of one that is announced.
     if (!unread.has('EndpointSlice') && !anybodyServes(facts.endpoints.get(key) ?? [])) return 'idle'
     return isDelegated || !unowned.has(key) ? 'announced' : 'unanswered'
   }
-  return { announced: [], waiting: [], idle: [], unanswered: [], ...Object.groupBy(services, standingOf) }
+  return { announced: [], waiting: [], idle: [], unanswered: [], ...Object.groupBy(services, groupOf) }
 }
 
-/** Whether the installation only assigns addresses. The controller decides it by the same rule. */
+/**
+ * Whether Clarion only assigns IPs, and leaves announcing to another program. The controller uses the same rule. The result is
+ * false if the pods or advertisements cannot be read.
+ */
 export function hasOtherAnnouncer({ facts, unread, client, installation }: ClusterConnection): boolean {
   if (client === undefined || ['Pod', 'L2Advertisement', 'BGPAdvertisement'].some((kind) => unread.has(kind))) return false
   if (installation?.isKnown === false) return false
@@ -109,25 +118,31 @@ export function hasOtherAnnouncer({ facts, unread, client, installation }: Clust
   return isLeftToOthers(facts, expectsSpeakers === true)
 }
 
-/** Whether the node takes no part in layer 2, or without a name, no node does. It is false until an advertisement says otherwise. */
+/**
+ * Whether no L2Advertisement selects the node, or without `node`, none exists. It is false while there is no advertisement of
+ * either kind.
+ */
 export function isOnlyRouted({ connection: { facts }, allocation: { config } }: ClusterSurvey, node = ''): boolean {
   if (config === undefined || config.l2Advertisements.length + (facts.config.bgp?.advertisements.length ?? 0) === 0) return false
   const labels = facts.nodes.get(node)?.labels
   return !config.l2Advertisements.some(({ nodeSelectors }) => labels === undefined || matchesAny(nodeSelectors, labels))
 }
 
-/** Without a report of any speaker, a folder shows only manifests. */
+/**
+ * Whether the lack of an owner is meaningful: a speaker has answered, or ServiceL2Status objects can be read. A folder without
+ * any such object has only manifests.
+ */
 export function areOwnersKnown({ connection: { unread, client, facts }, speakers }: ClusterSurvey): boolean {
   return speakers.isLive || (client === undefined ? facts.announced.size > 0 : !unread.has('ServiceL2Status'))
 }
 
-/** The Services with pods and an address of which it is known that no node announces them. */
+/** Lists the Services that have an IP and ready pods, and are known to be announced by no node. */
 export const listUnannounced = (survey: ClusterSurvey): readonly ServiceView[] =>
   survey.services.unanswered.filter(({ announcedCondition }) => areOwnersKnown(survey) || announcedCondition?.status === 'False')
 
 export const hasNoLeader = ({ lease }: ClusterConnection): boolean => lease === 'absent' || lease?.holder === ''
 
-/** The Services outside the scope are neither counted nor tried. */
+/** Surveys a snapshot of the cluster. `includes` selects the Services that are counted and tested. */
 export function surveyOnce(
   connection: ClusterConnection,
   states: readonly SpeakerState[],
@@ -143,26 +158,27 @@ export function surveyOnce(
     sessions: listSessions(connection),
     isLive: states.length > 0,
   }
-  const chosen = allocation.services.filter(({ key }) => includes(key))
-  return { connection, allocation, speakers, services: groupServices(connection, chosen, owners) }
+  const servicesInScope = allocation.services.filter(({ key }) => includes(key))
+  return { connection, allocation, speakers, services: groupServices(connection, servicesInScope, owners) }
 }
 
+/** Lists the nodes that the other speakers miss, and whose own speaker does not answer us either. */
 export const listLost = (nodes: readonly NodeReport[]): readonly string[] =>
   nodes.filter(({ lost, version }) => lost !== null && version === null).map(({ name }) => name)
 
-/** A speaker that answers is not lost. If the others miss it, the check of gossip says so. */
+/** Reports on each node with a speaker. One that answers us is not lost: if the others miss it, the gossip check says so. */
 function listNodes({ facts }: ClusterConnection, states: readonly SpeakerState[]): readonly NodeReport[] {
-  const heard = new Map(states.map((state) => [state.node, summarizeState(state)]))
+  const summaries = new Map(states.map((state) => [state.node, summarizeState(state)]))
   // The pod of a removed Node stays for a minute.
-  const ofPods = Array.from(facts.speakers.values(), ({ node }) => node).filter(
+  const podNodes = Array.from(facts.speakers.values(), ({ node }) => node).filter(
     (name) => facts.nodes.size === 0 || facts.nodes.has(name),
   )
-  const names = [...new Set([...ofPods, ...heard.keys()])].sort()
-  const missed = findMissed(names, [...heard.values()])
+  const names = [...new Set([...podNodes, ...summaries.keys()])].sort()
+  const missed = findMissed(names, [...summaries.values()])
   const health = believedHealth(facts, states)
   return names.map((name) => {
-    const { version = null, links = [], missing = [] } = heard.get(name) ?? {}
-    const isLost = missed.has(name) && !heard.has(name) && !isReplaced(name, null, facts)
+    const { version = null, links = [], missing = [] } = summaries.get(name) ?? {}
+    const isLost = missed.has(name) && !summaries.has(name) && !isReplaced(name, null, facts)
     return {
       name,
       lost: isLost ? { since: null } : null,

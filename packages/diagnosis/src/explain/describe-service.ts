@@ -11,28 +11,29 @@ import { describeUnannounced, type UnannouncedContext } from '../reports/unannou
 type Basics = Pick<Explanation, 'service' | 'cluster' | 'at' | 'addresses' | 'unserved' | 'pool' | 'ports' | 'readyPods'>
 
 export function describeService(
-  view: ServiceView,
+  service: ServiceView,
   connection: ClusterConnection,
   at: string,
   deadNodes?: ReadonlySet<string>,
 ): Basics {
   const { name, facts, unread } = connection
-  const unserved = findUnserved(view, connection)
+  const unserved = findUnserved(service, connection)
   return {
-    service: view.key,
+    service: service.key,
     cluster: name,
     at,
-    addresses: [...view.ips, ...view.unreadableIps],
+    addresses: [...service.ips, ...service.unreadableIps],
     ...(unserved.length > 0 && { unserved }),
-    pool: view.allocatedFromPool ?? null,
-    ports: view.ports
+    pool: service.allocatedFromPool ?? null,
+    // "TCP/80" becomes "80/TCP", as kubectl writes it.
+    ports: service.ports
       .map((port) => port.replace(/(.*)\/(.*)/, '$2/$1'))
       .sort((a, b) => Number.parseInt(a, 10) - Number.parseInt(b, 10)),
-    readyPods: unread.has('EndpointSlice') ? null : countReadyPods(view, facts.endpoints.get(view.key) ?? [], deadNodes),
+    readyPods: unread.has('EndpointSlice') ? null : countReadyPods(service, facts.endpoints.get(service.key) ?? [], deadNodes),
   }
 }
 
-/** Kubernetes takes the pods of a dead node for ready for most of a minute. */
+/** Counts the ready pods, without those on `deadNodes`, which Kubernetes takes for ready for most of a minute. */
 export function countReadyPods(
   { clusterFamilies }: ServiceView,
   slices: readonly EndpointView[],
@@ -43,6 +44,7 @@ export function countReadyPods(
       .entries()
       .filter(([node]) => !deadNodes?.has(node)),
   )
+  // Endpoints without a node are not counted, and with dual stack a pod may be listed twice.
   const isUncountable = slices.some(({ servingElsewhere }) => servingElsewhere) || (clusterFamilies.length > 1 && ready.size > 0)
   return {
     count: isUncountable ? null : ready.values().reduce((sum, count) => sum + count, 0),
@@ -50,14 +52,17 @@ export function countReadyPods(
   }
 }
 
-/** Gives the reason of a part the same words that `doctor` has. */
+/**
+ * Rewords the refusal (`no`) of the layer 2 or BGP part of an explanation, so that it names the object at fault, as `doctor`
+ * does.
+ */
 export async function nameCulprit<Part extends { readonly no: Reason | null }>(
   part: Part,
-  view: ServiceView,
+  service: ServiceView,
   connection: ClusterConnection,
   config: UnannouncedContext['config'],
 ): Promise<Part> {
   const { client } = connection
-  const workload = client && part.no?.why === 'NoEndpoints' ? await findWorkload(view, openLists(client)) : undefined
-  return { ...part, no: part.no && describeUnannounced(part.no, view, { connection, config, workload }) }
+  const workload = client && part.no?.why === 'NoEndpoints' ? await findWorkload(service, openLists(client)) : undefined
+  return { ...part, no: part.no && describeUnannounced(part.no, service, { connection, config, workload }) }
 }

@@ -14,31 +14,32 @@ import { evaluateService, withConnection } from '../verdict.ts'
 import { describeService, nameCulprit } from './describe-service.ts'
 import { KIND, listHolders, parseSubject } from './find-subject.ts'
 
+/** `words` are the arguments of `explain`. `forbidden` is the cluster-wide list that the API server has refused. */
 export async function explainInNamespace(
   words: readonly string[],
-  whole: ClusterConnection,
+  cluster: ClusterConnection,
   options: ClusterOptions & { readonly connect: boolean },
   forbidden: Unread,
 ): Promise<Explanation> {
   const { prefix, name, target } = parseSubject(words)
-  const given = options.serviceNamespace ?? (options.given.has('namespace') ? options.namespace : undefined)
-  const named = prefix === undefined || KIND.test(prefix) ? given : prefix
-  const namespaces = named === undefined ? [...new Set([findContextNamespace(whole), 'default'])] : [named]
-  const read = await Promise.all(namespaces.map((namespace) => readNamespace(whole, namespace)))
-  const searched = namespaces.filter((_, i) => read[i] !== undefined)
+  const namespaceOption = options.serviceNamespace ?? (options.given.has('namespace') ? options.namespace : undefined)
+  const namedNamespace = prefix === undefined || KIND.test(prefix) ? namespaceOption : prefix
+  const namespaces = namedNamespace === undefined ? [...new Set([findContextNamespace(cluster), 'default'])] : [namedNamespace]
+  const connections = await Promise.all(namespaces.map((namespace) => readNamespace(cluster, namespace)))
+  const searched = namespaces.filter((_, i) => connections[i] !== undefined)
   if (searched.length === 0)
     throw new CommandRefused(`${whyUnread(forbidden)} If you may read the Service’s namespace, name it with -n.`)
-  const [found] = read.flatMap((connection) => {
+  const [match] = connections.flatMap((connection) => {
     const views = [...(connection?.facts.services.values() ?? [])]
     const view = views.find((service) => service.name === name) ?? listHolders(views, parseIp(name), target?.port)[0]
     return connection && view ? { connection, view } : []
   })
-  if (found === undefined)
+  if (match === undefined)
     throw new CommandRefused(`There is no Service ${name} of type LoadBalancer in the namespace ${searched.join(' or ')}.`)
-  const { connection, view } = found
+  const { connection, view } = match
   const at = new Date().toISOString()
   const sentTo = peersInCondition(view)?.split(', ')
-  const limit = `you may not read the whole cluster, so this comes from the Service’s conditions. They are out of date if the controller is down`
+  const limitNote = `you may not read the whole cluster, so this comes from the Service’s conditions. They are out of date if the controller is down`
   const parts = {
     ...describeService(view, connection, at),
     claims: [],
@@ -46,7 +47,7 @@ export async function explainInNamespace(
     decision: readDecision(view),
     announcement: await nameCulprit(readAnnouncement(view, at), view, connection, undefined),
     bgp: sentTo && { sentTo, no: null, warning: null, advertisements: [], routes: [] },
-    notes: [limit, ...(view.unknownAnnotations ?? []), ...(view.hints ?? [])],
+    notes: [limitNote, ...(view.unknownAnnotations ?? []), ...(view.hints ?? [])],
   }
   const explanation = { verdict: evaluateService(parts), ...parts }
   if (!options.connect) return explanation
@@ -57,19 +58,22 @@ export async function explainInNamespace(
   return withConnection(explanation, trial && classifyTrial(trial))
 }
 
-async function readNamespace(whole: ClusterConnection, name: string): Promise<ClusterConnection | undefined> {
-  const { client, namespace } = whole
+/** Reads the Services and EndpointSlices of one namespace. Returns undefined if its Services cannot be listed. */
+async function readNamespace(cluster: ClusterConnection, name: string): Promise<ClusterConnection | undefined> {
+  const { client, namespace } = cluster
   if (client === undefined || !/^[a-z0-9-]+$/.test(name)) return undefined
   const read = await readApi({ client, kinds: ['Service', 'EndpointSlice'], namespace, speakerSelector: '', servicesIn: name })
   const unread = new Map(read.unread.map((failure) => [failure.unread, failure]))
-  return unread.has('Service') ? undefined : { ...whole, facts: read.facts, unread }
+  return unread.has('Service') ? undefined : { ...cluster, facts: read.facts, unread }
 }
 
-function readDecision({ key, ips, allocatedFromPool, assignedCondition: said }: ServiceView): DecisionPart {
+function readDecision({ key, ips, allocatedFromPool, assignedCondition: condition }: ServiceView): DecisionPart {
   const remedy = `correct what the Service requests, or ask an administrator of the cluster to run: clarion explain ${key}`
   const message =
-    said?.reason === 'OutsideEveryPool' ? `no pool offers the requested IP (${said.message})` : (said?.message ?? '')
-  const refusal = said?.status === 'False' ? { why: said.reason, message, remedy } : null
+    condition?.reason === 'OutsideEveryPool'
+      ? `no pool offers the requested IP (${condition.message})`
+      : (condition?.message ?? '')
+  const refusal = condition?.status === 'False' ? { why: condition.reason, message, remedy } : null
   const isForeign = ips.length > 0 && allocatedFromPool === undefined
   const decision = refusal !== null || ips.length === 0 ? 'Refused' : isForeign ? 'NotOurs' : 'Kept'
   return {
@@ -84,12 +88,12 @@ function readDecision({ key, ips, allocatedFromPool, assignedCondition: said }: 
   }
 }
 
-function readAnnouncement({ ips, announcedCondition: said }: ServiceView, at: string): AnnouncementPart {
-  const refusal = said?.status === 'False' ? readUnanswered(said.message) : undefined
-  const nodes = nodesInCondition({ announcedCondition: said })
+function readAnnouncement({ ips, announcedCondition: condition }: ServiceView, at: string): AnnouncementPart {
+  const refusal = condition?.status === 'False' ? readUnanswered(condition.message) : undefined
+  const nodes = nodesInCondition({ announcedCondition: condition })
   const owners = ips.flatMap((address) =>
     nodes.map((node) => ({ address, node, interfaces: [], since: null, because: null, member: null })),
   )
-  const notes = said !== undefined && refusal === undefined && nodes.length === 0 ? [said.message] : []
-  return { from: said ? 'statuses' : 'unknown', at, no: refusal ?? null, advertisements: [], candidates: [], owners, notes }
+  const notes = condition !== undefined && refusal === undefined && nodes.length === 0 ? [condition.message] : []
+  return { from: condition ? 'statuses' : 'unknown', at, no: refusal ?? null, advertisements: [], candidates: [], owners, notes }
 }

@@ -1,3 +1,4 @@
+/** Builds the result of `clarion explain`: why a Service has its IP or none, who announces it, and which findings concern it. */
 import { applyHealth, type ClaimView, describeHealth, type NodeHealth, type ServiceKey, type ServiceView } from '@clarion/core'
 import { didYouMean } from '@clarion/kinds'
 import { CommandRefused } from '@clarion/program'
@@ -25,8 +26,9 @@ import { describeService, nameCulprit } from './describe-service.ts'
 import type { Target } from './target.ts'
 
 export interface ExplainOptions {
-  /** The page has its evidence already. */
+  /** Evidence that the caller has already, as the web page does. Without it, the evidence is gathered here. */
   readonly known?: Evidence
+  /** Whether to open test connections. */
   readonly connect?: boolean
   /** Only this address and port are tried. */
   readonly target?: Target | undefined
@@ -46,7 +48,7 @@ export async function explainService(
   const decision = decided.decisions.get(key)
   if (decision === undefined) throw new CommandRefused(`Nothing was decided about ${key}.`)
   const claims = [...facts.claims.values()].filter(({ holders }) => holders.some(({ service }) => service === key))
-  const part = decisionPart(decision, view, decided.index, {
+  const assignment = decisionPart(decision, view, decided.index, {
     namespace: connection.namespace,
     nodes: facts.nodes,
     pools: facts.config.pools,
@@ -55,24 +57,25 @@ export async function explainService(
     announcementOf(key, connection, decided, at),
     options.known ?? gatherForService(key, connection, options),
   ])
-  const found = runChecks({ ...evidence, focus: { view, decided } })
+  const findings = runChecks({ ...evidence, focus: { view, decided } })
   const { health } = evidence
   const candidates = reported.candidates.map((candidate) => showHealth(candidate, health.get(candidate.node)))
   const layer2 = await nameCulprit({ ...reported, candidates }, view, connection, decided.config)
   const routes = bgpPart(view, connection, decided, health)
   const bgp = routes && (await nameCulprit(routes, view, connection, decided.config))
+  // The lack of an L2Advertisement is no fault if BGP or another program announces the Service.
   const isLeftToBgp = bgp?.no === null && layer2.no?.why === 'NoMatchingAdvertisement'
   const isDelegated = layer2.no?.why === 'NoMatchingAdvertisement' && hasOtherAnnouncer(connection)
   const announcement = isLeftToBgp || isDelegated ? { ...layer2, no: null } : layer2
-  const shown = chooseFindings(view, found)
-  const notes = writeNotes(shown)
-  const problems = shown.filter(isProblem)
+  const relevantFindings = chooseFindings(view, findings)
+  const notes = writeNotes(relevantFindings)
+  const problems = relevantFindings.filter(isProblem)
   const cause = writeNotes(problems.filter(({ kind }) => CHECKS[kind].stopsServices))[0]?.message
-  const rivalRemedy = shown.find(({ kind }) => kind === 'other-allocator')?.remedy
+  const otherAllocatorRemedy = relevantFindings.find(({ kind }) => kind === 'other-allocator')?.remedy
   // The usual remedy would add the other allocator's IP to a pool.
-  const blameRival = (reason: Reason | null) =>
-    rivalRemedy && reason && ['OutsideEveryPool', 'IPNotAllowed'].includes(reason.why)
-      ? { ...reason, remedy: rivalRemedy }
+  const blameOtherAllocator = (reason: Reason | null) =>
+    otherAllocatorRemedy && reason && ['OutsideEveryPool', 'IPNotAllowed'].includes(reason.why)
+      ? { ...reason, remedy: otherAllocatorRemedy }
       : reason
   const mayGetTraffic = new Set(
     [...candidates.filter(({ rank }) => rank !== null), ...(bgp?.routes.filter(({ peer }) => peer !== null) ?? [])].map(
@@ -83,17 +86,17 @@ export async function explainService(
     ...describeService(view, connection, at, evidence.deadNodes),
     claims: claims.map(({ address, pool, phase }) => ({ address, pool, phase })),
     rests: cooldowns,
-    decision: { ...part, lost: blameRival(part.lost) },
-    announcement: { ...announcement, no: blameRival(announcement.no) },
+    decision: { ...assignment, lost: blameOtherAllocator(assignment.lost) },
+    announcement: { ...announcement, no: blameOtherAllocator(announcement.no) },
     bgp,
     notes: [
       ...notes.map(({ message, remedy }) => (remedy === null ? message : `${message}. Fix: ${remedy}`)),
       ...listHealthNotes([...health].filter(([node]) => mayGetTraffic.has(node))),
-      ...(part.decision === 'Granted' && cause === undefined ? [whyNotYet(connection)] : []),
+      ...(assignment.decision === 'Granted' && cause === undefined ? [whyNotYet(connection)] : []),
     ],
   }
   const explanation = { verdict: evaluateService(parts, cause, writeNotes(problems)[0]?.message), ...parts }
-  return options.connect ? withConnection(explanation, listAttempts(evidence, found)[0]) : explanation
+  return options.connect ? withConnection(explanation, listAttempts(evidence, findings)[0]) : explanation
 }
 
 function showHealth(candidate: CandidatePart, health: NodeHealth | undefined): CandidatePart {
@@ -103,7 +106,7 @@ function showHealth(candidate: CandidatePart, health: NodeHealth | undefined): C
   return needsFix ? { ...candidate, standing, remedy: describeHealth(health).remedy } : candidate
 }
 
-/** If a connection fails, the answers to ARP may show why. */
+/** Gathers the evidence for one Service. If a test connection fails, it also probes this machine, because ARP may show why. */
 async function gatherForService(
   key: ServiceKey,
   connection: ClusterConnection,
@@ -120,48 +123,50 @@ async function gatherForService(
 }
 
 /** Chooses the findings about a Service and its addresses. One that has a cause is replaced by that cause. */
-function chooseFindings({ key, ips }: ServiceView, found: readonly Found[]): readonly Found[] {
-  const own = found.filter(({ name }) => name === key || ips.some((ip) => ip === name))
+function chooseFindings({ key, ips }: ServiceView, findings: readonly Found[]): readonly Found[] {
+  const own = findings.filter(({ name }) => name === key || ips.some((ip) => ip === name))
   const chosen = new Set(own.flatMap((finding) => (finding.causes.length > 0 ? finding.causes : finding)))
-  return found.filter(
+  return findings.filter(
     (finding) => chosen.has(finding) && !CHECKS[finding.kind].hasSection && (finding.is !== 'service' || finding.name === key),
   )
 }
 
-const writeNotes = (shown: readonly Found[]): readonly Pick<Finding, 'message' | 'remedy'>[] =>
-  [...Map.groupBy(shown, ({ kind }) => kind).values()].flatMap<Pick<Finding, 'message' | 'remedy'>>((alike) =>
+const writeNotes = (relevantFindings: readonly Found[]): readonly Pick<Finding, 'message' | 'remedy'>[] =>
+  [...Map.groupBy(relevantFindings, ({ kind }) => kind).values()].flatMap<Pick<Finding, 'message' | 'remedy'>>((alike) =>
     alike[0]?.is === 'service'
       ? alike.map((finding) => ({ message: describeFault(finding), remedy: finding.remedy }))
       : joinAlike(alike),
   )
 
-/** The Service may be there with a typing error. */
+/** Words the error for a Service that is not found. Its name may be misspelt, or its manifest may be unreadable. */
 function whyMissing(key: ServiceKey, { name, facts }: ClusterConnection, cooldowns: Explanation['rests']): string {
   const faults = facts.faults.map(({ where, message }) => `${where}: ${message}`)
   const ownFault = faults.find((fault) => fault.includes(`Service ${key}: `))
   if (ownFault !== undefined) return `The Service ${key} cannot be read: ${ownFault}.`
-  const meant = likelyService(key, [...facts.services.keys()]) || '.'
+  const suggestion = suggestService(key, [...facts.services.keys()]) || '.'
   const kept = cooldowns.map(({ address, until }) => ` ${address} is kept for it until ${until}.`)
-  const nameless = faults.filter((fault) => !NAMES_OBJECT.test(fault)).slice(0, MAX_NAMELESS)
+  const nameless = faults.filter((fault) => !NAMES_OBJECT.test(fault)).slice(0, MAX_NAMELESS_FAULTS)
   const perhaps = nameless.length === 0 ? '' : ` It may be among the objects that cannot be read: ${nameless.join('; ')}.`
-  return `There is no Service ${key} of type LoadBalancer in ${name}${meant}${kept.join('')}${perhaps}`
+  return `There is no Service ${key} of type LoadBalancer in ${name}${suggestion}${kept.join('')}${perhaps}`
 }
 
+/** Matches a parse error that names its object, as in "file.yaml: Service shop/web: …". */
 const NAMES_OBJECT = /(^|: )[A-Z]\w+ \S+: /
-const MAX_NAMELESS = 5
+const MAX_NAMELESS_FAULTS = 5
 
-/** People often leave out the namespace, or give it with -n as for kubectl. */
-function likelyService(key: ServiceKey, known: readonly ServiceKey[]): string {
-  const elsewhere = known.filter((knownKey) => knownKey.endsWith(key.slice(key.indexOf('/')))).slice(0, MAX_MEANT)
+/** Suggests Services of that name in other namespaces, because people often leave out the namespace, or else a similar name. */
+function suggestService(key: ServiceKey, known: readonly ServiceKey[]): string {
+  const elsewhere = known.filter((knownKey) => knownKey.endsWith(key.slice(key.indexOf('/')))).slice(0, MAX_SUGGESTIONS)
   return elsewhere.length === 0 ? didYouMean(key, known) : `: did you mean ${elsewhere.join(' or ')}?`
 }
 
-const MAX_MEANT = 3
+const MAX_SUGGESTIONS = 3
 
 function cooldownOf({ address, pool, cooldown }: ClaimView, key: ServiceKey): Explanation['rests'] {
   return cooldown?.for === key ? [{ address, pool, until: timeText(cooldown.until) }] : []
 }
 
+/** Asks the speakers who announces the Service in layer 2. If none answers, it computes that from the objects. */
 async function announcementOf(
   key: ServiceKey,
   connection: ClusterConnection,

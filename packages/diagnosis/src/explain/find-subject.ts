@@ -1,4 +1,4 @@
-/** Finds what the words after `explain` mean: a Service as kubectl or Clarion writes it, or an address from a ticket. */
+/** Resolves the arguments of `explain`, which name a Service or an IP. */
 import { lookUpAddress, type ServiceKey, type ServiceView } from '@clarion/core'
 import { type Ip, parseIp } from '@clarion/inet'
 import { CommandRefused } from '@clarion/program'
@@ -14,9 +14,10 @@ import { findNodePort, parseTarget, type Target } from './target.ts'
 export type ExplainedSubject =
   { readonly key: ServiceKey; readonly sharers: readonly ServiceKey[] } | { readonly address: AddressRow }
 
+/** Matches kubectl's names for the kind Service. */
 export const KIND = /^(svc|services?)$/i
 
-/** `web`, `shop/web`, `svc/web`, `service web`, or an address with or without a port. */
+/** Parses `web`, `shop/web`, `svc/web`, `service web`, or an IP with or without a port. `prefix` is the part before the slash. */
 export function parseSubject(words: readonly string[]): {
   readonly prefix: string | undefined
   readonly name: string
@@ -54,25 +55,30 @@ function listNamespacesToSearch(connection: ClusterConnection, options: ClusterO
   return [findContextNamespace(connection), 'default', ...(options.given.has('namespace') ? [options.namespace] : [])]
 }
 
-/** If several Services share an address, the one with the port comes first. */
-export function listHolders(views: Iterable<ServiceView>, ip: Ip | undefined, port: number | undefined): readonly ServiceView[] {
+/** Lists the Services that have the IP. If several share it, the one with the port comes first. */
+export function listHolders(
+  services: Iterable<ServiceView>,
+  ip: Ip | undefined,
+  port: number | undefined,
+): readonly ServiceView[] {
   const hasPort = ({ ports }: ServiceView) => Number(ports.some((servicePort) => servicePort.endsWith(`/${port}`)))
-  return [...views]
+  return [...services]
     .filter(({ ips }) => ip && ips.includes(ip))
     .sort((a, b) => hasPort(b) - hasPort(a) || (a.key < b.key ? -1 : 1))
 }
 
+/** Looks for a Service with that node port, then with that external IP, then with it in spec.externalIPs, and last for a pool. */
 async function findByAddress(ip: Ip, connection: ClusterConnection, port: number | undefined): Promise<ExplainedSubject> {
   const holders = listHolders(connection.facts.services.values(), ip, port)
-  const [key, ...sharers] = holders.map((view) => view.key)
+  const [key, ...sharers] = holders.map((service) => service.key)
   const mayBeNodePort = port !== undefined && !holders[0]?.ports.some((servicePort) => servicePort.endsWith(`/${port}`))
-  const owner = mayBeNodePort ? (await findNodePort(port, connection))?.key : undefined
-  if (owner !== undefined && (sharers.includes(owner) || listNodeIps(connection.facts).includes(ip)))
-    return { key: owner, sharers: [] }
+  const nodePortService = mayBeNodePort ? (await findNodePort(port, connection))?.key : undefined
+  if (nodePortService !== undefined && (sharers.includes(nodePortService) || listNodeIps(connection.facts).includes(ip)))
+    return { key: nodePortService, sharers: [] }
   if (key !== undefined) return { key, sharers }
-  const listing = connection.facts.services.values().find(({ externalIps }) => externalIps?.includes(ip))
-  if (listing !== undefined) return { key: listing.key, sharers: [] }
-  const found = lookUpAddress(surveyPools(connection).plan, ip)
-  if (found === undefined) throw new CommandRefused(`No Service and no pool has ${ip} in ${connection.name}.`)
-  return { address: toAddressRow(found) }
+  const withExternalIp = connection.facts.services.values().find(({ externalIps }) => externalIps?.includes(ip))
+  if (withExternalIp !== undefined) return { key: withExternalIp.key, sharers: [] }
+  const poolEntry = lookUpAddress(surveyPools(connection).plan, ip)
+  if (poolEntry === undefined) throw new CommandRefused(`No Service and no pool has ${ip} in ${connection.name}.`)
+  return { address: toAddressRow(poolEntry) }
 }

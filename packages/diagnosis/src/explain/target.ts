@@ -1,4 +1,4 @@
-/** `explain IP:PORT`. kubectl prints a port as `80:30080/TCP`, so people often dial the node port at the external IP. */
+/** Handles `explain IP:PORT`. kubectl prints a port as `80:30080/TCP`, so people often dial the node port at the external IP. */
 
 import type { ServiceKey } from '@clarion/core'
 import { type Ip, parseIp } from '@clarion/inet'
@@ -17,9 +17,10 @@ export interface Target {
   readonly port: number
 }
 
+/** Parses `192.0.2.1:80` or `[2001:db8::1]:80`. Returns undefined for other forms. */
 export function parseTarget(text: string): Target | undefined {
-  const [, six, four, digits] = /^(?:\[(.*)\]|([\d.]+)):(\d+)$/.exec(text) ?? []
-  const [ip, port] = [parseIp(six ?? four ?? ''), Number(digits)]
+  const [, ipv6, ipv4, digits] = /^(?:\[(.*)\]|([\d.]+)):(\d+)$/.exec(text) ?? []
+  const [ip, port] = [parseIp(ipv6 ?? ipv4 ?? ''), Number(digits)]
   if (ip !== undefined && (port < 1 || port > 65_535)) throw new CommandRefused(`${digits} is not a port.`)
   return ip && { ip, port }
 }
@@ -52,10 +53,10 @@ export async function evaluateTarget(
 ): Promise<Explanation> {
   const { service: key, ports, addresses } = explanation
   if (ports.some((servicePort) => servicePort.startsWith(`${port}/`))) return explanation
-  const found = await findNodePort(port, connection, key.split('/')[0])
-  const isNodePort = found?.key === key
+  const nodePortOwner = await findNodePort(port, connection, key.split('/')[0])
+  const isNodePort = nodePortOwner?.key === key
   const message = isNodePort
-    ? `${port} is a node port of ${key}, which is meant for the nodes’ own IPs. At its external IP, use port ${found.port}.`
+    ? `${port} is a node port of ${key}, which is meant for the nodes’ own IPs. At its external IP, use port ${nodePortOwner.port}.`
     : `${key} has no port ${port}. Its ports are ${nameSome(ports)}.`
   const mayWork = isNodePort && (!addresses.includes(ip) || listNodeIps(connection.facts).includes(ip))
   return { ...explanation, verdict: { outcome: mayWork ? 'CannotTell' : 'Fails', message } }

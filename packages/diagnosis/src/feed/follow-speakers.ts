@@ -1,5 +1,6 @@
 /**
- * Follows all speakers that can be reached, because only a node itself knows its links and the outages that it ended. Node n1 loses power:
+ * Follows all speakers that can be reached, because only a node itself knows its links and the outages that it ended.
+ * For example, if node n1 loses power:
  *
  *     followed-speaker.ts     the stream of n1 falls silent; that of n2 says that n1 is lost, and that n2 has taken 192.0.2.40
  *     weigh-testimonies.ts    n1 has not been heard since, so only n2 answers for the address
@@ -14,14 +15,16 @@ import type { SpeakersReport } from './report.ts'
 import { reportSpeakers } from './report-speakers.ts'
 
 const READY_WITHIN_MS = 3_000
-const COMPARE_PODS_MS = 500
+const SYNC_INTERVAL_MS = 500
 const BETWEEN_STARTS_MS = 5
 const MIN_PAUSE_MS = 1_000
-/** Retries and polls send the API server 25 requests a second at most. */
+/** The pause grows with the number of speakers, so that retries and polls send the API server at most 25 requests a second. */
 const PAUSE_PER_SPEAKER_MS = 40
 
 export interface FeedOptions {
-  /** The report may have changed. It is not called at rest, nor for changes of the connection's facts. */
+  /**
+   * Called when the report may have changed. It is not called while nothing happens, nor for changes of the cluster's objects.
+   */
   readonly onChange: () => void
   readonly clock?: Clock
   readonly wallNow?: () => number
@@ -41,7 +44,7 @@ export function followSpeakers(connection: ClusterConnection, options: FeedOptio
   const moves = new MoveLog()
   const ready = Promise.withResolvers<void>()
   const cancelWait = clock.after(READY_WITHIN_MS, ready.resolve)
-  let cancelCompare = (): void => {}
+  let cancelSync = (): void => {}
   let changedAt = 0
 
   const following: Following = {
@@ -55,12 +58,13 @@ export function followSpeakers(connection: ClusterConnection, options: FeedOptio
       onChange()
     },
     onPing(since) {
-      // A ping soon after a change may confirm a report that the change has put in doubt.
+      // After a move, the former owner's report is ignored until it is heard again. So even a ping can then change the result.
       if (since < changedAt + HANDOVER_MS + MIN_SKEW_MS) onChange()
     },
   }
 
-  const comparePods = (): void => {
+  /** Starts following new pods, and stops following deleted ones. It reschedules itself. */
+  const syncWithPods = (): void => {
     const ports = new Map(connection.speakers().map((port) => [`${port.from} ${port.pod}`, port]))
     const gone = [...followed].filter(([key]) => !ports.has(key))
     for (const [key, speaker] of gone) {
@@ -69,10 +73,10 @@ export function followSpeakers(connection: ClusterConnection, options: FeedOptio
     }
     const added = [...ports].filter(([key]) => !followed.has(key))
     for (const [i, [key, port]] of added.entries()) followed.set(key, new FollowedSpeaker(port, following, i * BETWEEN_STARTS_MS))
-    cancelCompare = clock.after(COMPARE_PODS_MS, comparePods)
+    cancelSync = clock.after(SYNC_INTERVAL_MS, syncWithPods)
     if (gone.length > 0) following.onChange()
   }
-  comparePods()
+  syncWithPods()
   if (followed.size === 0) ready.resolve()
 
   return {
@@ -80,7 +84,7 @@ export function followSpeakers(connection: ClusterConnection, options: FeedOptio
     report: () => reportSpeakers(connection, [...followed.values()], moves),
     close() {
       cancelWait()
-      cancelCompare()
+      cancelSync()
       ready.resolve()
       for (const speaker of followed.values()) speaker.close()
     },

@@ -7,17 +7,16 @@ import type { SpeakerPort } from '../cluster/ask-speakers.ts'
 import { type Read, readOwnersLine, readSpeakerState, summarizeState } from '../cluster/speaker-answers.ts'
 import type { Testimony } from '../cluster/weigh-testimonies.ts'
 
-/** Three pings are missing. */
+/** A request is aborted after this long without data, which means that three of the stream's pings are missing. */
 const SILENT_AFTER_MS = 10_000
-/** The pause after a refusal doubles up to this: an API server that has just started refuses everybody for a moment. */
+/** The cap on the backoff after HTTP 403. That is retried, because an API server that has just started refuses everybody. */
 const LONGEST_PAUSE_MS = 60_000
-/** A smaller difference between the speaker's clock and ours may be the delay of the line, so it is not corrected. */
+/** A smaller difference between the speaker's clock and ours may be network delay, so it is not corrected. */
 export const MIN_SKEW_MS = 1_000
-/** If all lines seem late for so long, one of the two clocks has jumped. */
+/** If all lines of the stream seem late for this long, one of the two clocks has jumped, and the skew is measured again. */
 const SKEW_LASTS_MS = 30_000
 
-/** The present report of a speaker. Its times are those of our clock. */
-
+/** The clocks and callbacks that all followed speakers share. */
 export interface Following {
   readonly clock: Clock
   readonly wallNow: () => number
@@ -26,13 +25,13 @@ export interface Following {
   /** A move has the same key each time that it is reported. */
   readonly onMove: (key: string, move: AddressMove) => void
   readonly onChange: () => void
-  /** The speaker has said that nothing has changed since that time. */
+  /** Called when the speaker confirms that nothing has changed. `since` is when it was heard before. */
   readonly onPing: (since: number) => void
 }
 
 export class FollowedSpeaker {
   readonly from: string
-  /** It is undefined before the first answer, and during a failure. */
+  /** The speaker's present report, with times by our clock. It is undefined before the first answer, and during a failure. */
   testimony: Testimony | undefined
   failure: string | undefined
   isForbidden = false
@@ -42,9 +41,9 @@ export class FollowedSpeaker {
   #request = new AbortController()
   #cancelTimer = (): void => {}
   #isClosed = false
-  #refusals = 0
+  #forbiddenCount = 0
   /** The last answer to `/state`, as long as the speaker is polled. */
-  #polled: string | undefined
+  #lastPolledState: string | undefined
 
   constructor(port: SpeakerPort, following: Following, startInMs: number) {
     this.from = port.from
@@ -64,21 +63,21 @@ export class FollowedSpeaker {
     if (!this.#isClosed) this.#cancelTimer = this.#following.clock.after(ms, run)
   }
 
-  #expectAnswer = (): void => this.#setTimer(SILENT_AFTER_MS, () => this.#request.abort())
+  #restartSilenceTimer = (): void => this.#setTimer(SILENT_AFTER_MS, () => this.#request.abort())
 
   #connect = async (): Promise<void> => {
     this.#request = new AbortController()
-    this.#expectAnswer()
+    this.#restartSilenceTimer()
     try {
-      if (this.#polled === undefined) await this.#readStream()
+      if (this.#lastPolledState === undefined) await this.#readStream()
       await this.#pollState()
     } catch (error) {
       const why = error instanceof Error ? error.message : String(error)
       this.#noteFailure(this.#request.signal.aborted ? `no answer within ${SILENT_AFTER_MS / 1_000} s` : why)
     }
     this.#request.abort()
-    this.#refusals = this.isForbidden ? this.#refusals + 1 : 0
-    this.#setTimer(Math.min(LONGEST_PAUSE_MS, this.#following.pauseMs() * 2 ** this.#refusals), this.#connect)
+    this.#forbiddenCount = this.isForbidden ? this.#forbiddenCount + 1 : 0
+    this.#setTimer(Math.min(LONGEST_PAUSE_MS, this.#following.pauseMs() * 2 ** this.#forbiddenCount), this.#connect)
   }
 
   async #open(path: string): Promise<{ readonly status: number; readonly body: AsyncIterable<Buffer> }> {
@@ -88,30 +87,30 @@ export class FollowedSpeaker {
     return answer
   }
 
-  /** Returns only if the speaker has no stream. */
+  /** Reads `/owners` until it fails or ends, and then throws. It returns only if the speaker is too old to have that stream. */
   async #readStream(): Promise<void> {
     const { status, body } = await this.#open(this.#port.pod === undefined ? '/owners?all' : '/owners')
     if (status === 404) return
     if (status !== 200) throw new Error(status === 503 ? 'too many clients follow it' : `it answers with HTTP ${status}`)
     const applyLine = this.#beginTestimony()
     for await (const json of readJsonLines(body)) {
-      this.#expectAnswer()
-      applyLine(stateOf(readOwnersLine(json)))
+      this.#restartSilenceTimer()
+      applyLine(stateOrThrow(readOwnersLine(json)))
     }
     throw new Error('the connection has ended')
   }
 
   async #pollState(): Promise<void> {
-    const state = stateOf(readSpeakerState(await readJson((await this.#open('/state')).body)))
+    const state = stateOrThrow(readSpeakerState(await readJson((await this.#open('/state')).body)))
     const before = this.testimony
     const text = JSON.stringify({ ...state, at: undefined })
-    if (before !== undefined && text === this.#polled) this.#noteHeard(before, false)
+    if (before !== undefined && text === this.#lastPolledState) this.#noteHeard(before, false)
     else this.#beginTestimony()(convertState(state))
-    // A speaker of another version may have the stream.
-    this.#polled = before === undefined || before.speaker.version === state.version ? text : undefined
+    // After a change of the speaker's version, the next request tries the stream again.
+    this.#lastPolledState = before === undefined || before.speaker.version === state.version ? text : undefined
   }
 
-  /** Returns the function that applies the lines of one answer. */
+  /** Starts an empty report, and returns the function that applies each line of a response to it. */
   #beginTestimony(): (line: OwnersLine) => void {
     const { clock, wallNow, onMove } = this.#following
     const addresses = new Map<string, AddressState>()
@@ -121,10 +120,10 @@ export class FollowedSpeaker {
     const toOurTime = (time: string): string =>
       skewMs === undefined || Math.abs(skewMs) < MIN_SKEW_MS ? time : new Date(Date.parse(time) + skewMs).toISOString()
     return (line) => {
-      // The line with the least delay shows the skew best.
-      const seenMs = wallNow() - Date.parse(line.at)
-      skewMs = skewMs === undefined || clock.now() - confirmedAt > SKEW_LASTS_MS ? seenMs : Math.min(skewMs, seenMs)
-      if (seenMs - skewMs < MIN_SKEW_MS) confirmedAt = clock.now()
+      // Each line's apparent age is the clock skew plus its delay, so the smallest age is the best estimate of the skew.
+      const apparentAgeMs = wallNow() - Date.parse(line.at)
+      skewMs = skewMs === undefined || clock.now() - confirmedAt > SKEW_LASTS_MS ? apparentAgeMs : Math.min(skewMs, apparentAgeMs)
+      if (apparentAgeMs - skewMs < MIN_SKEW_MS) confirmedAt = clock.now()
       if (line.speaker !== undefined) {
         const lost = line.speaker.lost.map(({ node, since }) => ({ node, since: toOurTime(since) }))
         speaker = { ...line.speaker, lost, movesSince: line.speaker.movesSince && toOurTime(line.speaker.movesSince) }
@@ -138,11 +137,11 @@ export class FollowedSpeaker {
     }
   }
 
-  #noteHeard(said: Omit<Testimony, 'heardAt'>, hasChanges: boolean): void {
+  #noteHeard(report: Omit<Testimony, 'heardAt'>, hasChanges: boolean): void {
     const { wallNow, onChange, onPing } = this.#following
     const before = this.heardAt ?? 0
     this.heardAt = wallNow()
-    this.testimony = { ...said, heardAt: this.heardAt }
+    this.testimony = { ...report, heardAt: this.heardAt }
     this.failure = undefined
     if (hasChanges) onChange()
     else onPing(before)
@@ -152,17 +151,19 @@ export class FollowedSpeaker {
     if (this.#isClosed || failure === this.failure) return
     this.failure = failure
     this.testimony = undefined
-    this.#polled = undefined
+    this.#lastPolledState = undefined
     this.#following.onChange()
   }
 }
 
-function stateOf<T>(read: Read<T>): T {
+function stateOrThrow<T>(read: Read<T>): T {
   if ('failure' in read) throw new Error(read.failure)
   return read.state
 }
 
-/** `/state` shows only the last move of each address, and only if it names the former link owner. */
+/**
+ * Converts an answer to `/state` into a line of the stream. It shows only each IP's last move, if that names the former owner.
+ */
 function convertState(state: SpeakerState): OwnersLine {
   const { apiVersion, at, node, addresses } = state
   const moves = addresses.items.flatMap(({ address, service, member, since, because }) =>

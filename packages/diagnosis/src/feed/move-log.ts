@@ -1,11 +1,16 @@
-/** The moves that the speakers have reported. They stay here when a speaker restarts and forgets them. */
+/**
+ * Keeps the history of IPs that moved between nodes, grouped by cause. It outlives a speaker that restarts and forgets its moves.
+ */
 import type { AddressMove } from '@clarion/core'
 import type { Move } from './report.ts'
 
-const MAX_ADDRESSES = 20_000
-const MAX_MOVES = 200
+const MAX_ADDRESS_MOVES = 20_000
+const MAX_GROUPS = 200
+/** IPs that move for the same cause, each within this time of the one before, form one group. */
 const SAME_MOVE_MS = 2_000
-/** One node takes addresses from many for these reasons. For the others, one node gives addresses to many. */
+/**
+ * For these reasons one node takes IPs from many, so moves are grouped by the new owner. Otherwise they are by the former one.
+ */
 const CAUSED_BY_TAKER: ReadonlySet<string> = new Set(['BetterCandidate', 'MemberJoined', 'Started', 'LinksBack'])
 
 export class MoveLog {
@@ -14,11 +19,12 @@ export class MoveLog {
   /** Moves until this time may have been dropped for lack of room. */
   droppedUntil = ''
 
+  /** Records the move of one IP. A move that is reported again keeps its first time. A full log drops its oldest quarter. */
   add = (key: string, move: AddressMove): void => {
     this.#byKey.set(key, { ...move, at: this.#byKey.get(key)?.at ?? move.at })
     this.#grouped = undefined
-    if (this.#byKey.size <= MAX_ADDRESSES) return
-    const oldest = [...this.#byKey].sort(([, a], [, b]) => byTime(a, b)).slice(0, MAX_ADDRESSES / 4)
+    if (this.#byKey.size <= MAX_ADDRESS_MOVES) return
+    const oldest = [...this.#byKey].sort(([, a], [, b]) => byTime(a, b)).slice(0, MAX_ADDRESS_MOVES / 4)
     for (const [old] of oldest) this.#byKey.delete(old)
     this.#noteDropped(oldest.at(-1)?.[1].at)
   }
@@ -31,11 +37,11 @@ export class MoveLog {
     }
   }
 
-  /** The newest comes first. */
+  /** Returns the groups of moves, newest first. */
   list(): readonly Move[] {
     this.#grouped ??= groupMoves([...this.#byKey.values()].sort(byTime)).reverse()
-    this.#noteDropped(this.#grouped[MAX_MOVES]?.at)
-    return this.#grouped.slice(0, MAX_MOVES)
+    this.#noteDropped(this.#grouped[MAX_GROUPS]?.at)
+    return this.#grouped.slice(0, MAX_GROUPS)
   }
 
   #noteDropped(at = ''): void {
@@ -50,14 +56,14 @@ type Group = [AddressMove, ...AddressMove[]]
 
 function groupMoves(sorted: readonly AddressMove[]): Move[] {
   const groups: Group[] = []
-  const latest = new Map<string, Group>()
+  const latestByCause = new Map<string, Group>()
   for (const move of sorted) {
-    const group = latest.get(causeOf(move))
+    const group = latestByCause.get(causeOf(move))
     if (group !== undefined && Date.parse(move.at) - Date.parse(group.at(-1)?.at ?? '') <= SAME_MOVE_MS) group.push(move)
     else {
       const next: Group = [move]
       groups.push(next)
-      latest.set(causeOf(move), next)
+      latestByCause.set(causeOf(move), next)
     }
   }
   return groups.map(describeGroup)

@@ -1,4 +1,4 @@
-/** Makes one report of the followed speakers and the facts of the cluster. */
+/** Merges the latest report ("testimony") of each followed speaker, and the cluster's objects, into one `SpeakersReport`. */
 import { type AddressMove, type AddressState, believedHealth, findUnsteadyNodes, readConfig } from '@clarion/core'
 import type { ClusterConnection } from '../cluster/connection.ts'
 import { checkableConfig } from '../cluster/decide.ts'
@@ -16,14 +16,16 @@ export function reportSpeakers(
   followed: readonly FollowedSpeaker[],
   log: MoveLog,
 ): SpeakersReport {
-  const all = followed.flatMap(({ testimony }) => testimony ?? [])
-  const names = listNodes(connection, all)
+  const testimonies = followed.flatMap(({ testimony }) => testimony ?? [])
+  const names = listNodes(connection, testimonies)
   const missed = findMissed(
     names,
-    all.map(({ speaker }) => speaker),
+    testimonies.map(({ speaker }) => speaker),
   )
   const heard = new Map(
-    all.filter((testimony) => !isSilentSinceLoss(testimony, missed)).map((testimony) => [testimony.speaker.node, testimony]),
+    testimonies
+      .filter((testimony) => !isSilentSinceLoss(testimony, missed))
+      .map((testimony) => [testimony.speaker.node, testimony]),
   )
   const linkOwners = findLinkOwners([...heard.values()], missed)
   const standIns = Map.groupBy([...linkOwners.values()].flat(), ({ standsInFor }) => standsInFor)
@@ -36,40 +38,45 @@ export function reportSpeakers(
     const since = missed.get(name)
     const isLost = since !== undefined && !standIns.has(name) && !isReplaced(name, since, connection.facts)
     const { version = null, links = [], missing = [] } = heard.get(name)?.speaker ?? {}
-    const neighbours = [...new Set(standIns.get(name)?.flatMap(({ owner }) => owner ?? []))].sort()
+    const standInNodes = [...new Set(standIns.get(name)?.flatMap(({ owner }) => owner ?? []))].sort()
     return {
       name,
       lost: isLost ? { since } : null,
-      standIns: neighbours,
-      heardAt: stamp(heardAt.get(name)),
+      standIns: standInNodes,
+      heardAt: formatTime(heardAt.get(name)),
       health: health.get(name),
       version,
       links,
       missing,
     }
   })
-  log.retract((move) => isMoveToIsland(move, heard, missed) || isFirstPlacement(move, connection) || isDeletion(move, connection))
+  log.retract(
+    (move) => isMoveToCutOffNode(move, heard, missed) || isFirstPlacement(move, connection) || isDeletion(move, connection),
+  )
   const moves = log.list()
-  const histories = all.flatMap(({ speaker }) => speaker.movesSince ?? [])
+  const historyStarts = testimonies.flatMap(({ speaker }) => speaker.movesSince ?? [])
   return {
     owners: listOwners(connection, { holders: linkOwners, heard, missed }),
     disagreements: listDisagreements(linkOwners),
     nodes,
-    unsteady: findUnsteadyNodes(all.map(({ speaker }) => speaker.losses ?? [])),
+    unsteady: findUnsteadyNodes(testimonies.map(({ speaker }) => speaker.losses ?? [])),
     moves,
-    movesSince: histories.length === 0 ? null : ([...histories, log.droppedUntil].sort().at(-1) ?? null),
+    movesSince: historyStarts.length === 0 ? null : ([...historyStarts, log.droppedUntil].sort().at(-1) ?? null),
     sessions: listLiveSessions(connection, nodes),
     silent: followed.flatMap(({ from, failure }) => (failure === undefined ? [] : { from, failure })),
     isForbidden: followed.some(({ isForbidden }) => isForbidden),
-    isLive: all.length > 0,
-    heardAt: stamp(Math.max(0, ...followed.map((speaker) => speaker.heardAt ?? 0))),
-    notes: describeLimits(all, followed.length < names.length),
+    isLive: testimonies.length > 0,
+    heardAt: formatTime(Math.max(0, ...followed.map((speaker) => speaker.heardAt ?? 0))),
+    notes: describeLimits(testimonies, followed.length < names.length),
   }
 }
 
-const stamp = (ms: number | undefined): string | null => (ms ? new Date(ms).toISOString() : null)
+const formatTime = (ms: number | undefined): string | null => (ms ? new Date(ms).toISOString() : null)
 
-/** The speakers of a folder may have no pods. The pod of a removed Node stays for a minute. */
+/**
+ * Lists the nodes with a speaker. A folder may have no pods, so the speakers' reports then name the nodes. Deleted Nodes are left
+ * out, because their pods stay for a minute.
+ */
 function listNodes({ facts }: ClusterConnection, testimonies: readonly Testimony[]): readonly string[] {
   const names =
     facts.speakers.size > 0
@@ -83,10 +90,16 @@ function isSilentSinceLoss(testimony: Testimony, missed: MissedNodes): boolean {
   return since !== null && !isHeardAfter(testimony, since)
 }
 
-/** A Service's creation time has whole seconds, the controller needs a moment, and the best candidate then has 3 s to correct the owner. */
+/**
+ * A new Service has found its owner within this time: its creation time has whole seconds, the controller needs a moment, and the
+ * best candidate then has 3 s to take the IP.
+ */
 const PLACED_WITHIN_MS = 10_000
 
-/** A new IP may pass through another node. Speakers leave that out themselves, unless they have just started or are older than 0.10. */
+/**
+ * Whether the move only took a new IP to its best candidate. Speakers omit such moves themselves, unless they have just started
+ * or are older than 0.10.
+ */
 function isFirstPlacement({ service, at, because }: AddressMove, { facts }: ClusterConnection): boolean {
   const ageMs = Date.parse(at) - (facts.services.get(service)?.created ?? 0)
   return because === 'BetterCandidate' && Math.abs(ageMs) < PLACED_WITHIN_MS
@@ -95,26 +108,31 @@ function isFirstPlacement({ service, at, because }: AddressMove, { facts }: Clus
 /** Moves for these reasons tell the history of a node, so they stay when their Service is gone. */
 const CAUSED_BY_NODE: ReadonlySet<string> = new Set(['MemberLost', 'MemberLeft', 'HolderUnhealthy'])
 
-/** If the owner is the first to learn that a Service is deleted, another node takes the IP for a moment. */
+/**
+ * Whether the move is a side effect of a Service's deletion. If the owner learns of it first, another node takes the IP briefly.
+ */
 function isDeletion({ service, because }: AddressMove, { facts, unread }: ClusterConnection): boolean {
   return !unread.has('Service') && !facts.services.has(service) && !CAUSED_BY_NODE.has(because)
 }
 
-/** A node that is cut off takes all addresses. Nothing has moved if their link owner is still among the others, and has never stopped. */
-function isMoveToIsland(
+/**
+ * Whether the move happened only in the eyes of a node that was cut off, and so took all IPs. Nothing has moved for clients if
+ * the other speakers still hear the former owner, and it has owned the IP throughout.
+ */
+function isMoveToCutOffNode(
   { address, from, to, at }: AddressMove,
   heard: ReadonlyMap<string, Testimony>,
   missed: MissedNodes,
 ): boolean {
   const former = heard.get(from)
-  const hold = former?.addresses.get(address)
-  if (former === undefined || hold?.owner !== from || hold.since >= at || missed.has(from)) return false
+  const ownership = former?.addresses.get(address)
+  if (former === undefined || ownership?.owner !== from || ownership.since >= at || missed.has(from)) return false
   return missed.has(to) || (isHeardAfter(former, at) && heard.get(to)?.addresses.has(address) === false)
 }
 
 export function listDisagreements(linkOwners: ReadonlyMap<string, readonly AddressState[]>): SpeakersReport['disagreements'] {
-  const shared = [...linkOwners].filter(([, claims]) => claims.length > 1)
-  return shared.map(([address, claims]) => ({ address, nodes: findRivals(claims) })).filter(({ nodes }) => nodes.length > 0)
+  const shared = [...linkOwners].filter(([, reports]) => reports.length > 1)
+  return shared.map(([address, reports]) => ({ address, nodes: findRivals(reports) })).filter(({ nodes }) => nodes.length > 0)
 }
 
 const SESSION_OF_LOST_NODE = {
@@ -125,22 +143,27 @@ const SESSION_OF_LOST_NODE = {
   problem: { why: 'MemberLost', message: 'the other speakers do not hear the node', remedy: 'check the node and its speaker' },
 } as const
 
-/** A lost node cannot report that its sessions have ended, and Kubernetes needs most of a minute to mark it. */
+/**
+ * Lists the BGP sessions, with those of lost nodes as Unknown. Such a node cannot report that they have ended, and Kubernetes
+ * needs most of a minute to mark it NotReady.
+ */
 function listLiveSessions(connection: ClusterConnection, nodes: readonly NodeReport[]): readonly PeerSession[] {
   const { facts, unread } = connection
   if (unread.has('ConfigurationState')) return []
   const read = readConfig(checkableConfig(facts.config, unread), { nodes: facts.nodes })
-  const gone = new Set(nodes.filter(({ lost, version }) => lost !== null && version === null).map(({ name }) => name))
+  const lostNodes = new Set(nodes.filter(({ lost, version }) => lost !== null && version === null).map(({ name }) => name))
   return listSessions(connection, 'config' in read ? read.config.bgp : undefined).map((session) =>
-    session.state === 'Up' && gone.has(session.node) ? { ...session, ...SESSION_OF_LOST_NODE } : session,
+    session.state === 'Up' && lostNodes.has(session.node) ? { ...session, ...SESSION_OF_LOST_NODE } : session,
   )
 }
 
 function describeLimits(testimonies: readonly Testimony[], hasUnasked: boolean): readonly string[] {
-  const earlier = testimonies.flatMap(({ speaker }) => (speaker.movesSince === null ? speaker.node : []))
+  const oldSpeakers = testimonies.flatMap(({ speaker }) => (speaker.movesSince === null ? speaker.node : []))
   const only = hasUnasked && testimonies.length === 1 ? testimonies[0]?.speaker.node : undefined
   return [
-    ...(earlier.length > 0 ? [`speakers before 0.3 report moves seconds late, and measure no outage: ${nameSome(earlier)}`] : []),
+    ...(oldSpeakers.length > 0
+      ? [`speakers before 0.3 report moves seconds late, and measure no outage: ${nameSome(oldSpeakers)}`]
+      : []),
     ...(only === undefined
       ? []
       : [`only the speaker of ${only} is asked, so the interfaces and outages of other nodes are not known`]),

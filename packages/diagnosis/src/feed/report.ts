@@ -1,4 +1,4 @@
-/** Joins the reports of all speakers. Times are RFC 3339 by the clock of this machine. */
+/** The types of the merged report of all speakers. Times are RFC 3339, by the clock of this machine. */
 import type { AddressMove, LinkState, NodeHealth, NodeLosses } from '@clarion/core'
 import type { SilentSpeaker } from '../cluster/speaker-answers.ts'
 import type { OwnerReport } from '../reports/owners.ts'
@@ -13,9 +13,9 @@ export interface SpeakersReport {
   readonly nodes: readonly NodeReport[]
   /** The nodes that were lost again and again. */
   readonly unsteady: readonly NodeLosses[]
-  /** The newest comes first. */
+  /** The moves of IPs between nodes, newest first. */
   readonly moves: readonly Move[]
-  /** Earlier moves may be missing. Null: no speaker that keeps a history is heard. */
+  /** Moves before this time may be missing. It is null if no speaker that keeps a history is heard. */
   readonly movesSince: string | null
   /** The rows of `clarion peers`. */
   readonly sessions: readonly PeerSession[]
@@ -25,7 +25,7 @@ export interface SpeakersReport {
   readonly isForbidden: boolean
   /** At least one speaker is heard now. */
   readonly isLive: boolean
-  /** The last word of any speaker. */
+  /** When any speaker was last heard. */
   readonly heardAt: string | null
   /** Sentences about the limits of this report, such as speakers of an earlier release. */
   readonly notes: readonly string[]
@@ -33,14 +33,14 @@ export interface SpeakersReport {
 
 export interface NodeReport {
   readonly name: string
-  /** The other speakers miss it. `since` is null if none of them saw it go. */
+  /** It is set if the other speakers miss this node. `since` is null if none of them saw it go. */
   readonly lost: { readonly since: string | null } | null
-  /** The nodes that answer with its MAC while its speaker restarts. */
+  /** The other nodes that answer with this node's MAC while its speaker restarts. */
   readonly standIns: readonly string[]
   readonly heardAt: string | null
-  /** Its speaker's verdict. A healthy node has none. */
+  /** The health check that the node fails, according to its speaker. It is undefined for a healthy node. */
   readonly health?: NodeHealth | undefined
-  /** This field and the following ones are null or empty while its speaker is not heard. */
+  /** The speaker's version. While the speaker is not heard, it is null, and `links` and `missing` are empty. */
   readonly version: string | null
   readonly links: readonly LinkState[]
   /** The reasons why its speaker is not ready. */
@@ -49,7 +49,7 @@ export interface NodeReport {
 
 /** The addresses that moved for one cause, each within 2 s of the one before. */
 export interface Move {
-  /** Its cause, and the time of its first address. */
+  /** Identifies the move by the time of its first IP and its cause. */
   readonly id: string
   readonly at: string
   /** As in `clarion owners`: MemberLost, MemberLeft, BetterCandidate, HolderUnfit, … */

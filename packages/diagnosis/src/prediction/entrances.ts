@@ -17,33 +17,36 @@ import { statusesOf } from '../cluster/statuses.ts'
 import { ACCEPTED_SECONDS, isWorse, type Outage } from './outage.ts'
 import { readSwitch, type Site, sendsHeartbeats } from './site.ts'
 
+/** About how long gossip needs to notice a dead node. */
 const GOSSIP_SECONDS = 7
 const DEFAULT_HOLD_MS = 90_000
 const DEFAULT_LOCAL_PREF = 100
 const DEFAULT_BFD = { transmitInterval: 300, detectMultiplier: 3 }
 
-/** One protocol's way into the cluster. */
+/** The nodes at which one protocol lets a Service's traffic enter the cluster. */
 export interface Entrance {
   readonly protocol: 'layer2' | 'bgp'
   /** The nodes that may get traffic. */
   readonly eligible: readonly string[]
-  /** The nodes that get it now. */
+  /** The nodes that get traffic now. */
   readonly used: readonly string[]
   /** The router has no host route, so nodes without a pod can draw the traffic too. The policy Local would drop it there. */
   readonly isAggregated?: boolean
-  /** The nodes that get it once the loss of this one is noticed. */
+  /** Returns the nodes that get the traffic once the loss of `dead` is noticed. */
   usedWithout(dead: string): readonly string[]
-  /** The outage until then. */
+  /** Predicts the outage until the traffic has left `dead`, which must be one of `used`. */
   switchFrom(dead: string): Outage
 }
 
-/** `view` can differ from the stored Service, to try a fix. */
-export function findEntrances(site: Site, view: ServiceView): readonly Entrance[] {
-  const asIf = { ...site, facts: { ...site.facts, services: new Map([[view.key, view]]) } }
-  return [enterByLayer2(asIf, view), enterByBgp(asIf, view)].flatMap((entrance) => (entrance?.used.length ? entrance : []))
+/** Returns an entrance for each protocol that announces the Service. Pass a modified Service to simulate a fix. */
+export function findEntrances(site: Site, service: ServiceView): readonly Entrance[] {
+  const simulatedSite = { ...site, facts: { ...site.facts, services: new Map([[service.key, service]]) } }
+  return [findLayer2Entrance(simulatedSite, service), findBgpEntrance(simulatedSite, service)].flatMap((entrance) =>
+    entrance?.used.length ? entrance : [],
+  )
 }
 
-function enterByLayer2({ facts, speakers, connection, health }: Site, { key }: ServiceView): Entrance | undefined {
+function findLayer2Entrance({ facts, speakers, connection, health }: Site, { key }: ServiceView): Entrance | undefined {
   const announcement = announce(facts, key, rank)
   if ('why' in announcement) return undefined
   const eligible = announcement.candidates.filter((node) => speakers.has(node))
@@ -71,7 +74,7 @@ function enterByLayer2({ facts, speakers, connection, health }: Site, { key }: S
   }
 }
 
-function enterByBgp(site: Site, { key }: ServiceView): Entrance {
+function findBgpEntrance(site: Site, { key }: ServiceView): Entrance {
   const { facts, speakers, connection } = site
   const { sessions = new Map() } = connection.facts
   const nodes = [...nodesAsReported(connection.facts, site.health).values()]
@@ -79,10 +82,10 @@ function enterByBgp(site: Site, { key }: ServiceView): Entrance {
     const speaker = speakers.get(node.name)
     const routed = speaker && readSwitch(speaker, 'bgp', 'CLARION_BGP') !== false ? routeService(facts, key, node) : undefined
     if (routed === undefined || 'why' in routed) return []
-    // MetalLB's speakers report no sessions.
+    // MetalLB's speakers report no sessions, so theirs are assumed to be up.
     const peers = routed.peers.filter((peer) => !speaker?.isClarion || whyNotSent(routed, peer, node, sessions) === undefined)
-    const views = (facts.config.bgp ?? NO_BGP).peers.filter(({ name }) => peers.includes(name))
-    return views.map((peer) => ({ node: node.name, peer, cost: rateRoute(routed, peer) }))
+    const peerConfigs = (facts.config.bgp ?? NO_BGP).peers.filter(({ name }) => peers.includes(name))
+    return peerConfigs.map((peer) => ({ node: node.name, peer, cost: rateRoute(routed, peer) }))
   })
   // Internal and external peers get different attributes, so their routes cannot be compared.
   const comparable = [...Map.groupBy(senders, ({ peer }) => (isInternal(peer) ? 'internal' : 'external')).values()]
@@ -102,7 +105,7 @@ function enterByBgp(site: Site, { key }: ServiceView): Entrance {
     usedWithout: (dead) => listNodes(chooseBest(dead)),
     switchFrom: (dead) =>
       best
-        .flatMap(({ node, peer }) => (node === dead ? awaitRouter(site, peer, 1 / used.length) : []))
+        .flatMap(({ node, peer }) => (node === dead ? predictRouterFailover(site, peer, 1 / used.length) : []))
         .reduce((a, b) => (isWorse(b, a) ? b : a)),
   }
 }
@@ -117,18 +120,23 @@ const isInternal = ({ peerASN, myASN, localASN }: BgpPeerView): boolean =>
 function rateRoute({ offers: all }: Routed, peer: BgpPeerView): readonly number[] {
   const sent = all.filter(({ peers }) => peers.includes(peer.name))
   const hostBits = ({ family, prefix }: Routed['offers'][number]) => BITS[family] - Number(prefix.split('/')[1])
-  const fewest = Math.min(...sent.map(hostBits))
-  const offers = sent.filter((offer) => hostBits(offer) === fewest)
+  const fewestHostBits = Math.min(...sent.map(hostBits))
+  const offers = sent.filter((offer) => hostBits(offer) === fewestHostBits)
   const highest = (field: 'localPref' | 'prepend' | 'med') =>
     Math.max(...offers.map(({ advertisement }) => advertisement[field] ?? 0))
-  const ofPath = isInternal(peer) ? -(highest('localPref') || DEFAULT_LOCAL_PREF) : highest('prepend')
-  return [fewest, Math.min(...offers.map(({ lowered }) => lowered)), ofPath, highest('med')]
+  const pathCost = isInternal(peer) ? -(highest('localPref') || DEFAULT_LOCAL_PREF) : highest('prepend')
+  return [fewestHostBits, Math.min(...offers.map(({ lowered }) => lowered)), pathCost, highest('med')]
 }
 
+/** Compares two results of `rateRoute`. The first element that differs decides. */
 const compareCosts = (a: readonly number[], b: readonly number[]): number =>
   a.reduce((order, cost, i) => order || cost - (b[i] ?? 0), 0)
 
-function awaitRouter({ facts }: Site, { name, bfdProfile, timers, gracefulRestart }: BgpPeerView, share: number): Outage {
+function predictRouterFailover(
+  { facts }: Site,
+  { name, bfdProfile, timers, gracefulRestart }: BgpPeerView,
+  share: number,
+): Outage {
   const bfd = facts.config.bgp?.bfdProfiles.find((profile) => profile.name === bfdProfile)
   if (bfd !== undefined) {
     const { transmitInterval = DEFAULT_BFD.transmitInterval, detectMultiplier = DEFAULT_BFD.detectMultiplier } = bfd

@@ -1,5 +1,9 @@
 /** The outage that clients of a Service would see if a node lost power. `-o json` prints these values. */
 
+/**
+ * In these names, "Share" means a part of the connections. "Marked" is when Clarion's controller marks the dead pods NotReady,
+ * and "Noticed" is when Kubernetes removes the dead endpoints by itself.
+ */
 export type Outcome =
   | 'NotAnnounced'
   | 'Unaffected'
@@ -27,11 +31,11 @@ export interface Outage {
 
 export interface NodeFailure extends Outage {
   readonly service: string
-  /** It is null if the Service depends on no node. */
+  /** The node whose death is predicted. It is null if the user named none, and no worst node was found. */
   readonly node: string | null
 }
 
-/** `--strict` fails for a longer outage, and only a longer one gets a fix. */
+/** The longest outage that needs no fix. `--strict` fails for a longer one. */
 export const ACCEPTED_SECONDS = 2
 
 export const isWorse = (a: Outage, b: Outage): boolean => a.seconds > b.seconds || (a.seconds === b.seconds && a.share > b.share)

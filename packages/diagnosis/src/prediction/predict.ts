@@ -17,9 +17,9 @@ import { isWorse, type NodeFailure, type Outage } from './outage.ts'
 import { chooseEndpoints, type Endpoint, fetchBackends, KUBERNETES } from './read-backends.ts'
 import { describeSite, type Site, stopsControlPlane } from './site.ts'
 
-/** bench/results/deaths.md has the measurements. */
+/** How long the controller needs to mark the pods of a dead node NotReady. bench/results/deaths.md has the measurements. */
 const MARKED_SECONDS = 3
-/** etcd and kube-controller-manager may have to elect new leaders first. */
+/** Marking takes longer if a control plane dies, because etcd and kube-controller-manager may have to elect new leaders first. */
 const MARKED_CONTROL_PLANE_SECONDS = 21
 /** The default of kube-controller-manager's --node-monitor-grace-period. */
 const NOTICED_SECONDS = 50
@@ -34,26 +34,26 @@ const SET_LOCAL =
 /** Without `node`, each Service gets the node whose loss is worst. The Services of other load balancers are left out. */
 export async function predictNodeFailures(
   connection: ClusterConnection,
-  views: readonly ServiceView[],
+  services: readonly ServiceView[],
   node?: string,
 ): Promise<readonly NodeFailure[]> {
-  const ours = views.filter((view) => isHandled(view, connection))
+  const ours = services.filter((service) => isHandled(service, connection))
   const site = await readSite(connection, ours)
-  return ours.map((view) => {
-    const predicted = typeof site === 'string' ? cannotTell(site) : predict(site, view, node)
-    return { service: view.key, node: node ?? null, ...predicted }
+  return ours.map((service) => {
+    const predicted = typeof site === 'string' ? cannotTell(site) : predict(site, service, node)
+    return { service: service.key, node: node ?? null, ...predicted }
   })
 }
 
-/** Returns a sentence if a part of the cluster cannot be seen. */
-async function readSite(connection: ClusterConnection, views: readonly ServiceView[]): Promise<Site | string> {
+/** Reads the model of the cluster, or returns a message that says why no prediction is possible. */
+async function readSite(connection: ClusterConnection, services: readonly ServiceView[]): Promise<Site | string> {
   const { facts, unread, client, installation } = connection
-  const blind = ['Node', 'Pod', 'EndpointSlice'].find((kind) => unread.has(kind))
-  if (blind !== undefined) return `${blind}s cannot be listed`
+  const unreadKind = ['Node', 'Pod', 'EndpointSlice'].find((kind) => unread.has(kind))
+  if (unreadKind !== undefined) return `${unreadKind}s cannot be listed`
   if (client === undefined || !installation?.programs.some(({ role }) => role === 'speaker')) return 'no speaker is installed'
   const read = readConfig(checkableConfig(facts.config, unread), facts)
   if ('faults' in read || read.bgpFaults.length > 0) return 'the configuration has faults, so the speakers may use an older one'
-  const backends = await fetchBackends(connection, client, views)
+  const backends = await fetchBackends(connection, client, services)
   return isUnread(backends) ? backends.failure : describeSite(connection, read.config, backends)
 }
 
@@ -61,58 +61,73 @@ const cannotTell = (why: string): Outage => ({ outcome: 'CannotTell', seconds: I
 const harmless = (outcome: Outage['outcome'], why: string): Outage => ({ outcome, seconds: 0, share: 0, why, remedy: null })
 const UNAFFECTED = harmless('Unaffected', 'its traffic does not use that node')
 
-function predict(site: Site, view: ServiceView, named: string | undefined): Outage & { readonly node?: string } {
+function predict(site: Site, service: ServiceView, named: string | undefined): Outage & { readonly node?: string } {
   const isBgpHidden = [...BGP_KINDS, 'ConfigurationState'].some((kind) => site.connection.unread.get(kind)?.why === 'Forbidden')
-  if (isBgpHidden && peersInCondition(view) !== undefined) return cannotTell('BGP announces it, and its peers cannot be listed')
-  const entrances = findEntrances(site, view)
+  if (isBgpHidden && peersInCondition(service) !== undefined)
+    return cannotTell('BGP announces it, and its peers cannot be listed')
+  const entrances = findEntrances(site, service)
   if (entrances.length === 0) return harmless('NotAnnounced', 'no node announces it')
-  const podNodes = site.backends.ready.get(view.key)?.flatMap(({ nodeName }) => nodeName ?? []) ?? []
+  const podNodes = site.backends.ready.get(service.key)?.flatMap(({ nodeName }) => nodeName ?? []) ?? []
   const nodes = named === undefined ? [...new Set([...entrances.flatMap(({ used }) => used), ...podNodes])].sort() : [named]
-  const predictLoss = createLossPredictor(site, view, entrances)
+  const predictLoss = createLossPredictor(site, service, entrances)
   return nodes.map((node) => ({ node, ...predictLoss(node) })).reduce((a, b) => (isWorse(b, a) ? b : a))
 }
 
-function createLossPredictor(site: Site, view: ServiceView, entrances: readonly Entrance[]): (dead: string) => Outage {
-  const losePods = predictLostPods(site, view, view.onlyLocalEndpoints ? undefined : adviseOnService(site, view, entrances))
+function createLossPredictor(site: Site, service: ServiceView, entrances: readonly Entrance[]): (dead: string) => Outage {
+  const predictPodLoss = predictLostPods(
+    site,
+    service,
+    service.onlyLocalEndpoints ? undefined : adviseOnService(site, service, entrances),
+  )
   const evaluateEntrance = (dead: string, { used, usedWithout, switchFrom }: Entrance): readonly Outage[] => {
-    const left = usedWithout(dead)
-    const ofPods = losePods([dead], left)
-    if (left.length === 0) return [ofPods ?? loseLastEntrance(view)]
-    return [used.includes(dead) ? switchFrom(dead) : [], ofPods ?? []].flat()
+    const remainingNodes = usedWithout(dead)
+    const podOutage = predictPodLoss([dead], remainingNodes)
+    if (remainingNodes.length === 0) return [podOutage ?? predictLastEntranceLoss(service)]
+    return [used.includes(dead) ? switchFrom(dead) : [], podOutage ?? []].flat()
   }
   return (dead) =>
     entrances.flatMap((entrance) => evaluateEntrance(dead, entrance)).reduce((a, b) => (isWorse(b, a) ? b : a), UNAFFECTED)
 }
 
-type LosePods = (dead: readonly string[], entries: readonly string[]) => Outage | undefined
+/** Returns the outage while traffic enters at `entryNodes`, or undefined if no connection goes to a pod on a dead node. */
+type PredictPodLoss = (dead: readonly string[], entryNodes: readonly string[]) => Outage | undefined
 
-/** Predicts what the pods on dead nodes cost while traffic enters at other nodes. `doctor` asks the same once a node has died. */
-export function predictLostPods(site: Site, view: ServiceView, ownFix?: string): LosePods {
-  const ready = site.backends.ready.get(view.key) ?? []
-  const chosenBy = new Map<string, typeof ready>()
-  return (dead, entries) => {
+/**
+ * Creates a predictor for the connections that go to pods on dead nodes. `serviceFix` is a change of the Service that would avoid
+ * them, and is preferred to other fixes.
+ */
+export function predictLostPods(site: Site, service: ServiceView, serviceFix?: string): PredictPodLoss {
+  const ready = site.backends.ready.get(service.key) ?? []
+  const endpointsByEntryNode = new Map<string, typeof ready>()
+  return (dead, entryNodes) => {
     const isDead = ({ nodeName = '' }: Endpoint): boolean => dead.includes(nodeName)
-    const shareAt = (entry: string): number => {
-      const chosen = chosenBy.get(entry) ?? chooseEndpoints(ready, entry, site.facts.nodes.get(entry)?.labels.get(ZONE_LABEL))
-      chosenBy.set(entry, chosen)
+    const failingShareAt = (entryNode: string): number => {
+      const chosen =
+        endpointsByEntryNode.get(entryNode) ??
+        chooseEndpoints(ready, entryNode, site.facts.nodes.get(entryNode)?.labels.get(ZONE_LABEL))
+      endpointsByEntryNode.set(entryNode, chosen)
       return chosen.filter(isDead).length / chosen.length
     }
     const lost = ready.filter(isDead)
     const [node] = dead
     if (node === undefined || lost.length === 0) return undefined
-    const isAll = lost.length === ready.length
-    if (!isAll && (view.onlyLocalEndpoints || entries.length === 0)) return undefined
-    const share = isAll ? 1 : entries.reduce((sum, entry) => sum + shareAt(entry), 0) / entries.length
+    const losesAllPods = lost.length === ready.length
+    if (!losesAllPods && (service.onlyLocalEndpoints || entryNodes.length === 0)) return undefined
+    const share = losesAllPods ? 1 : entryNodes.reduce((sum, entryNode) => sum + failingShareAt(entryNode), 0) / entryNodes.length
     if (share === 0) return undefined
-    if (view.key === API_SERVER_SERVICE) return loseApiServer(share, isAll || stopsControlPlane(site, node))
+    if (service.key === API_SERVER_SERVICE) return predictApiServerLoss(share, losesAllPods || stopsControlPlane(site, node))
     const unmanaged = lost.find(({ manager }) => manager !== KUBERNETES)
-    if (unmanaged !== undefined) return loseOwnEndpoints(unmanaged, isAll, share, ownFix)
-    return isAll ? loseAllPods(site, view, node, lost) : loseSomePods(site, view, node, share, ownFix)
+    if (unmanaged !== undefined) return predictUnmanagedEndpointLoss(unmanaged, losesAllPods, share, serviceFix)
+    return losesAllPods
+      ? predictTotalPodLoss(site, service, node, lost)
+      : predictPartialPodLoss(site, service, node, share, serviceFix)
   }
 }
 
-/** The policy Local is never a fix here: the endpoints name no nodes, so no node would announce the IP. */
-function loseApiServer(share: number, stopsKubernetes: boolean): Outage {
+/**
+ * Predicts the outage of default/kubernetes. The policy Local is no fix: its endpoints name no nodes, so none would announce it.
+ */
+function predictApiServerLoss(share: number, stopsKubernetes: boolean): Outage {
   if (!stopsKubernetes) {
     const why = 'the other API servers wait until its lease ends'
     return { outcome: 'ShareFailsUntilNoticed', seconds: API_SERVER_LEASE_SECONDS, share, why, remedy: null }
@@ -126,62 +141,76 @@ function loseApiServer(share: number, stopsKubernetes: boolean): Outage {
   }
 }
 
-function loseOwnEndpoints({ manager }: Endpoint, isAll: boolean, share: number, ownFix: string | undefined): Outage {
-  const remedy = ownFix ?? null
+function predictUnmanagedEndpointLoss(
+  { manager }: Endpoint,
+  losesAllPods: boolean,
+  share: number,
+  serviceFix: string | undefined,
+): Outage {
+  const remedy = serviceFix ?? null
   if (manager !== undefined)
     return { ...cannotTell(`only ${manager} can take the dead endpoints out of its EndpointSlice`), share, remedy }
-  const outcome = isAll ? 'DownUntilNodeReturns' : 'ShareFailsUntilNodeReturns'
+  const outcome = losesAllPods ? 'DownUntilNodeReturns' : 'ShareFailsUntilNodeReturns'
   return { outcome, seconds: Infinity, share, why: 'Kubernetes does not update its EndpointSlice', remedy }
 }
 
-function loseLastEntrance({ key, onlyLocalEndpoints }: ServiceView): Outage {
+function predictLastEntranceLoss({ key, onlyLocalEndpoints }: ServiceView): Outage {
   const remedy = `let a second node ${onlyLocalEndpoints ? 'with a pod ' : ''}announce it: clarion explain ${key} shows why none may`
   return { outcome: 'NoOtherNode', seconds: Infinity, share: 1, why: 'no other node may announce it', remedy }
 }
 
-/** A StatefulSet numbers its pods. The random end of other pods' names has five characters. */
+/** Guesses whether a pod belongs to a StatefulSet, which numbers its pods. Other pods' names end in five random characters. */
 const isNumbered = ({ targetRef }: Endpoint): boolean => /-\d{1,4}$/.test(targetRef?.name ?? '')
 
-function loseAllPods(site: Site, view: ServiceView, dead: string, pods: readonly Endpoint[]): Outage {
-  const selected = site.backends.selected.get(view.key)
+function predictTotalPodLoss(site: Site, service: ServiceView, dead: string, pods: readonly Endpoint[]): Outage {
+  const selected = site.backends.selected.get(service.key)
   const remedy = {
     'one pod': 'it selects one pod, so give clients a Service that selects pods on two nodes',
     DaemonSet: 'let its DaemonSet select a second node',
     other: 'run its pods on two nodes (docs/recipes.md#spread-pods-over-nodes)',
   }[selected ?? 'other']
   const why = 'all its pods run there'
-  const endless = (more: string): Outage => ({
+  const untilNodeReturns = (more: string): Outage => ({
     outcome: 'DownUntilNodeReturns',
     seconds: Infinity,
     share: 1,
     why: `${why}, and ${more}`,
     remedy,
   })
-  if (stopsControlPlane(site, dead)) return endless('Kubernetes stops too')
-  if (selected === 'DaemonSet') return endless('a DaemonSet does not move them')
-  if (selected === 'one pod' || pods.every(isNumbered)) return endless('a StatefulSet does not replace them')
+  if (stopsControlPlane(site, dead)) return untilNodeReturns('Kubernetes stops too')
+  if (selected === 'DaemonSet') return untilNodeReturns('a DaemonSet does not move them')
+  if (selected === 'one pod' || pods.every(isNumbered)) return untilNodeReturns('a StatefulSet does not replace them')
   return { outcome: 'DownUntilPodReplaced', seconds: REPLACED_SECONDS, share: 1, why, remedy }
 }
 
-function loseSomePods(site: Site, view: ServiceView, dead: string, share: number, ownFix: string | undefined): Outage {
-  const endless = (why: string, remedy: string): Outage => ({
+function predictPartialPodLoss(
+  site: Site,
+  service: ServiceView,
+  dead: string,
+  share: number,
+  serviceFix: string | undefined,
+): Outage {
+  const untilNodeReturns = (why: string, remedy: string): Outage => ({
     outcome: 'ShareFailsUntilNodeReturns',
     seconds: Infinity,
     share,
     why,
-    remedy: ownFix ?? remedy,
+    remedy: serviceFix ?? remedy,
   })
-  if (site.backends.neverUnready.has(view.key))
-    return endless(
+  if (site.backends.neverUnready.has(service.key))
+    return untilNodeReturns(
       'publishNotReadyAddresses keeps its dead pods in use',
       'remove publishNotReadyAddresses from the Service, unless its pods find each other through it',
     )
   if (stopsControlPlane(site, dead))
-    return endless('Kubernetes stops too, so its dead pods stay in use', 'run no pods of it there, or run three control planes')
-  const obstacle = findMarkingObstacle(site, view, dead)
+    return untilNodeReturns(
+      'Kubernetes stops too, so its dead pods stay in use',
+      'run no pods of it there, or run three control planes',
+    )
+  const obstacle = findMarkingObstacle(site, service, dead)
   if (obstacle !== undefined) {
     const remedy =
-      ownFix ?? obstacle.remedy ?? 'run a pod on every node, and set trafficDistribution: PreferSameNode in the Service'
+      serviceFix ?? obstacle.remedy ?? 'run a pod on every node, and set trafficDistribution: PreferSameNode in the Service'
     return {
       outcome: 'ShareFailsUntilNoticed',
       seconds: NOTICED_SECONDS,
@@ -195,15 +224,18 @@ function loseSomePods(site: Site, view: ServiceView, dead: string, share: number
   const why = isControlPlane
     ? 'marking pods NotReady may wait for the other control planes'
     : 'the controller marks its dead pods NotReady'
-  return { outcome: 'ShareFailsUntilMarked', seconds, share, why, remedy: ownFix ?? null }
+  return { outcome: 'ShareFailsUntilMarked', seconds, share, why, remedy: serviceFix ?? null }
 }
 
-/** One field of the Service that keeps its traffic on the node at which it enters, if its pods run where that needs them. */
-function adviseOnService(site: Site, view: ServiceView, now: readonly Entrance[]): string | undefined {
-  const asLocal = findEntrances(site, { ...view, onlyLocalEndpoints: true })
-  if (asLocal.length < now.length || asLocal.some(({ eligible }) => eligible.length < 2)) return undefined
-  if (!isShared(site, view) && !asLocal.some(({ isAggregated }) => isAggregated)) return SET_LOCAL
-  const hasPodsEverywhere = asLocal.every(({ eligible }, i) => eligible.length === now[i]?.eligible.length)
+/**
+ * Advises a field of the Service that keeps traffic on the node at which it enters, so that no node forwards to a dead one. That
+ * needs pods on at least two nodes that may announce the Service.
+ */
+function adviseOnService(site: Site, service: ServiceView, entrances: readonly Entrance[]): string | undefined {
+  const asLocal = findEntrances(site, { ...service, onlyLocalEndpoints: true })
+  if (asLocal.length < entrances.length || asLocal.some(({ eligible }) => eligible.length < 2)) return undefined
+  if (!isShared(site, service) && !asLocal.some(({ isAggregated }) => isAggregated)) return SET_LOCAL
+  const hasPodsEverywhere = asLocal.every(({ eligible }, i) => eligible.length === entrances[i]?.eligible.length)
   return hasPodsEverywhere ? 'set trafficDistribution: PreferSameNode in the Service' : undefined
 }
 

@@ -1,4 +1,7 @@
-/** Reads what decides the service proxy's choice of a pod, and early marking's. No rule of the speakers needs it, so the facts lack it. */
+/**
+ * Reads the details of EndpointSlices and Services that decide which pods the service proxy uses, and which ones the controller
+ * would mark NotReady. The speakers do not need them, so the watch cache lacks them.
+ */
 
 import type { ClusterFacts } from '@clarion/cluster'
 import type { BackendSlice, EndpointView, ServiceKey, ServiceView } from '@clarion/core'
@@ -31,13 +34,14 @@ const service = z.object({
   spec: z.object({ publishNotReadyAddresses: z.boolean().optional(), selector: labels }),
 })
 
+/** The `managed-by` label of the EndpointSlices that Kubernetes keeps up to date. */
 export const KUBERNETES = 'endpointslice-controller.k8s.io'
-/** It only copies the Endpoints that somebody else has written. */
-const MIRROR = 'endpointslicemirroring-controller.k8s.io'
+/** This controller only copies the Endpoints that somebody else has written, so it removes no dead ones. */
+const MIRRORING_CONTROLLER = 'endpointslicemirroring-controller.k8s.io'
 const LABELS_OF_ONE_POD = ['statefulset.kubernetes.io/pod-name', 'apps.kubernetes.io/pod-index']
 
 export interface Endpoint extends Pick<z.output<typeof endpoint>, 'nodeName' | 'hints' | 'targetRef'> {
-  /** The program that updates its slice, if any does. */
+  /** The program that updates the endpoint's slice, if any does. */
   readonly manager: string | undefined
 }
 
@@ -52,7 +56,7 @@ export interface Backends {
   readonly selected: ReadonlyMap<ServiceKey, 'one pod' | 'DaemonSet' | undefined>
 }
 
-/** Reads the one namespace of these Services, or all. DaemonSets only refine the result, so their list may be forbidden. */
+/** Reads the Services' namespace, or all if they are in several. DaemonSets only refine the result, so their list may fail. */
 export async function fetchBackends(
   { facts }: ClusterConnection,
   client: Pick<ApiClient, 'request'>,
@@ -60,36 +64,36 @@ export async function fetchBackends(
 ): Promise<Reading<Backends>> {
   const [namespace, another] = new Set(views.map((view) => view.namespace))
   const scope = namespace === undefined || another !== undefined ? '' : `/namespaces/${encodeURIComponent(namespace)}`
-  const [ofSlices, ofServices, ofDaemonSets] = await Promise.all([
+  const [sliceList, serviceList, daemonSetList] = await Promise.all([
     readObjects(client, `/apis/discovery.k8s.io/v1${scope}/endpointslices`),
     readObjects(client, `/api/v1${scope}/services`, 'spec.type=LoadBalancer'),
     readObjects(client, `/apis/apps/v1${scope}/daemonsets`),
   ])
-  if ('failure' in ofSlices) return ofSlices
-  if ('failure' in ofServices) return ofServices
-  const slices = ofSlices.objects.flatMap((object) => {
+  if ('failure' in sliceList) return sliceList
+  if ('failure' in serviceList) return serviceList
+  const slices = sliceList.objects.flatMap((object) => {
     const [forMarking, forProxy] = [readBackends(object), slice.safeParse(object).data]
     return 'view' in forMarking && forProxy !== undefined ? { ...forMarking.view, ...forProxy } : []
   })
-  const services = ofServices.objects.flatMap((object) => service.safeParse(object).data ?? [])
+  const services = serviceList.objects.flatMap((object) => service.safeParse(object).data ?? [])
   const published = services.filter(({ spec }) => spec.publishNotReadyAddresses)
   const byService = Map.groupBy(slices, (slice) => slice.service)
-  const daemonSets = ifRead(ofDaemonSets)?.objects.flatMap((object) => daemonSet.safeParse(object).data ?? []) ?? []
-  const nodeAt = new Map(facts.nodes.values().flatMap((node) => listHostIps(node).map((ip) => [ip, node.name] as const)))
+  const daemonSets = ifRead(daemonSetList)?.objects.flatMap((object) => daemonSet.safeParse(object).data ?? []) ?? []
+  const nodeByIp = new Map(facts.nodes.values().flatMap((node) => listHostIps(node).map((ip) => [ip, node.name] as const)))
   return {
     selected: new Map(
       services.map((service) => [
         serviceKey(service.metadata.namespace, service.metadata.name),
-        findSelected(service, daemonSets),
+        findSelectedWorkload(service, daemonSets),
       ]),
     ),
-    ready: new Map(Array.from(byService, ([key, own]) => [key, listReady(own, nodeAt)])),
+    ready: new Map(Array.from(byService, ([key, own]) => [key, listReady(own, nodeByIp)])),
     slices: Map.groupBy(slices, (slice) => slice.service.slice(0, slice.service.indexOf('/'))),
     neverUnready: new Set(published.map(({ metadata }) => serviceKey(metadata.namespace, metadata.name))),
   }
 }
 
-/** Where the slices cannot be read in full, the defaults of Kubernetes are assumed. */
+/** Approximates the backends from the watch cache alone, with the defaults of Kubernetes for all that it lacks. */
 export function assumeBackends({ endpoints }: ClusterFacts): Backends {
   const listEndpoints = (slices: readonly EndpointView[]): readonly Endpoint[] => {
     const nodes = [...countPodsByNode(slices)].flatMap(([node, count]) => Array<string | undefined>(count).fill(node))
@@ -100,7 +104,7 @@ export function assumeBackends({ endpoints }: ClusterFacts): Backends {
   return { ready, slices: new Map(), neverUnready: new Set(), selected: new Map() }
 }
 
-function findSelected(
+function findSelectedWorkload(
   { metadata, spec }: z.output<typeof service>,
   daemonSets: readonly z.output<typeof daemonSet>[],
 ): 'one pod' | 'DaemonSet' | undefined {
@@ -112,18 +116,21 @@ function findSelected(
   return wanted.length > 0 && daemonSets.some(isSelected) ? 'DaemonSet' : undefined
 }
 
-/** An endpoint that a person has written often names no node, and is simply the address of one. */
-function listReady(slices: readonly z.output<typeof slice>[], nodeAt: ReadonlyMap<Ip | undefined, string>): readonly Endpoint[] {
+/** Lists the ready endpoints of one IP family. A hand-written endpoint often lacks a nodeName, so its node is found by its IP. */
+function listReady(
+  slices: readonly z.output<typeof slice>[],
+  nodeByIp: ReadonlyMap<Ip | undefined, string>,
+): readonly Endpoint[] {
   const filled = slices.filter(({ endpoints }) => endpoints?.length)
   const ofOneFamily = filled.filter(({ addressType }) => addressType === filled[0]?.addressType)
   return ofOneFamily.flatMap(({ metadata, endpoints }) => {
     const label = metadata.labels['endpointslice.kubernetes.io/managed-by']
-    const manager = label === MIRROR ? undefined : label
+    const manager = label === MIRRORING_CONTROLLER ? undefined : label
     const ready = endpoints?.filter(({ conditions }) => conditions.ready !== false) ?? []
     return ready.map((endpoint) => ({
       ...endpoint,
       manager,
-      nodeName: endpoint.nodeName ?? nodeAt.get(parseIp(endpoint.addresses[0] ?? '')),
+      nodeName: endpoint.nodeName ?? nodeByIp.get(parseIp(endpoint.addresses[0] ?? '')),
     }))
   })
 }
@@ -137,4 +144,5 @@ export function chooseEndpoints(ready: readonly Endpoint[], node: string, zone: 
   return [hinted('forNodes', node), hinted('forZones', zone)].find(({ length }) => length > 0) ?? ready
 }
 
+/** This type compiles only if the schemas above agree with Kubernetes' own types. */
 export type Misfits = [Fits<MisfitsOf<typeof slice, V1EndpointSlice>>, Fits<MisfitsOf<typeof service, V1Service>>]

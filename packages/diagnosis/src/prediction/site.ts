@@ -1,4 +1,4 @@
-/** The cluster as a prediction sees it: the facts of the speakers' rules, the installed flags, and the control plane. */
+/** A `Site` is the model of the cluster from which outages are predicted: its objects, Clarion's flags, and the control plane. */
 import {
   type AnnounceFacts,
   believedHealth,
@@ -31,7 +31,7 @@ export interface Site {
   readonly markedPods: Map<string, ReadonlyMap<ServiceKey, readonly PodChoice[]>>
 }
 
-/** The nodes in `revived` count as they were before they died. */
+/** Builds the model. Pods on NotReady nodes are left out, except on the nodes in `revived`. */
 export function describeSite(
   connection: ClusterConnection,
   config: Configuration,
@@ -40,19 +40,19 @@ export function describeSite(
 ): Site {
   const { nodes } = connection.facts
   const stopped = stoppedSpeakers(connection.facts.speakers)
-  const living =
+  const livingPrograms =
     connection.installation?.programs.filter(({ node }) => nodes.get(node)?.notReady === false || revived?.has(node)) ?? []
-  const speakers = living.filter(({ role, node }) => role === 'speaker' && !stopped.has(node))
-  const labelled = (labels: readonly string[]) =>
+  const speakers = livingPrograms.filter(({ role, node }) => role === 'speaker' && !stopped.has(node))
+  const listNodesWithLabel = (labels: readonly string[]) =>
     [...nodes.values()].filter((node) => labels.some((label) => node.labels.has(label))).map(({ name }) => name)
-  const [controlPlanes, etcdMembers] = [labelled(CONTROL_PLANE_LABELS), labelled([ETCD_LABEL])]
+  const [controlPlanes, etcdMembers] = [listNodesWithLabel(CONTROL_PLANE_LABELS), listNodesWithLabel([ETCD_LABEL])]
   return {
     connection,
     facts: toAnnounceFacts(connection, config),
     health: believedHealth(connection.facts),
     backends,
     speakers: new Map(speakers.map((speaker) => [speaker.node, speaker])),
-    controllers: living.filter(({ role }) => role === 'controller'),
+    controllers: livingPrograms.filter(({ role }) => role === 'controller'),
     controlPlanes,
     etcdMembers: etcdMembers.length > 0 ? etcdMembers : controlPlanes, // kubeadm gives etcd no label of its own
     markedPods: new Map(),
@@ -66,7 +66,7 @@ export function stopsControlPlane({ facts, controlPlanes, etcdMembers }: Site, d
   return isLastServer || (etcdMembers.includes(dead) && 2 * countLeft(etcdMembers) <= etcdMembers.length)
 }
 
-/** The value of a boolean flag, which a variable can give too. It is undefined if the program has the default. */
+/** Reads a boolean flag, or else the environment variable. Returns undefined if neither is set. */
 export function readSwitch(program: InstalledProgram | undefined, flag: string, variable = ''): boolean | undefined {
   const value = program?.flags.get(flag) ?? program?.env.get(variable)
   return value ? /^(1|t|true)$/i.test(value) : undefined

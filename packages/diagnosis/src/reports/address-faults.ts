@@ -1,4 +1,4 @@
-/** Faults of a Service's addresses that no decision names. `explain`, `doctor` and the page all ask here. */
+/** Finds the faults of a Service's IPs that the controller's decision does not name, for `explain`, `doctor` and the web page. */
 
 import type { ClusterFacts } from '@clarion/cluster'
 import {
@@ -22,17 +22,20 @@ import type { OwnerReport } from './owners.ts'
 
 type Words = Omit<Reason, 'why'>
 
-/** The remarks of all released speakers in ServiceL2Status (speaker/src/main/l2/conflict-report.ts). */
-const REMARK = /(?:node (\S+) answers for )?(\S+) (?:too|is left to another machine): ([\da-f:]{17})/g
+/**
+ * Matches a conflict in a ServiceL2Status, as any released speaker words it (speaker/src/main/l2/conflict-report.ts). It captures
+ * the other machine's node name if it has one, the IP, and the MAC.
+ */
+const CONFLICT_REMARK = /(?:node (\S+) answers for )?(\S+) (?:too|is left to another machine): ([\da-f:]{17})/g
 
-/** The other machine that the owner has found. */
+/** Describes another machine that answers for the IP, if the owner's ServiceL2Status reports one. */
 export function findConflict(
   { address, service, node }: Pick<OwnerReport, 'address' | 'service' | 'node'>,
   facts: ClusterFacts,
   neighbours?: Neighbours,
 ): Words | undefined {
   const remarks = facts.announced.get(service)?.find((status) => status.node === node)?.unanswered
-  const [remark, other, , mac] = remarks?.matchAll(REMARK).find(([, , ip]) => ip === address) ?? []
+  const [remark, other, , mac] = remarks?.matchAll(CONFLICT_REMARK).find(([, , ip]) => ip === address) ?? []
   if (mac === undefined) return undefined
   if (remark?.includes('is left')) return { message: remark, remedy: 'take the address out of the pool' }
   const { who, remedy } = describeConflict(address, { mac, node: other }, neighbours)
@@ -53,80 +56,86 @@ export function describeConflict(
   return { who: `node ${node} (${mac})`, remedy }
 }
 
-/** The IPs of an announced Service that serve no client. Many accounts may not list BGPPeers, so the controller's word counts for BGP. */
+/**
+ * Lists the IPs of an announced Service that serve no client. Reasons about BGP come from the Service's condition, because many
+ * accounts may not list BGPPeers.
+ */
 export function findUnserved(
-  view: ServiceView,
+  service: ServiceView,
   { facts, unread }: ClusterConnection,
 ): readonly (Reason & { readonly address: Ip })[] {
-  const reported = unservedInCondition(view)
+  const reported = unservedInCondition(service)
   const all = unread.has('EndpointSlice')
     ? reported
     : [
         ...reported.filter(({ why }) => why !== 'NoEndpoints'),
-        ...findIpsWithoutEndpoints(view, facts.endpoints.get(view.key) ?? []),
+        ...findIpsWithoutEndpoints(service, facts.endpoints.get(service.key) ?? []),
       ]
   return all.map((unserved) => ({ address: unserved.ip, ...describeUnserved(unserved) }))
 }
 
-/** People expect spec.externalIPs to request an address. One outside the pools may be meant, behind NAT or keepalived. */
+/**
+ * Finds the Services whose spec.externalIPs has an unassigned IP of a pool. People expect that field to request the IP. An IP
+ * outside the pools may be intended, behind NAT or keepalived.
+ */
 export function findIdleExternalIps(
   { services, nodes }: ClusterFacts,
   config: Decided['config'],
 ): ReadonlyMap<ServiceKey, Words> {
-  const listing = [...services.values()].filter(({ externalIps }) => externalIps !== undefined)
-  const assigned = new Set(listing.length === 0 ? [] : services.values().flatMap(({ ips }) => ips))
+  const withExternalIps = [...services.values()].filter(({ externalIps }) => externalIps !== undefined)
+  const assigned = new Set(withExternalIps.length === 0 ? [] : services.values().flatMap(({ ips }) => ips))
   const isInPool = (ip: Ip) => config?.pools.some(({ cidrs }) => cidrs.some((cidr) => cidrContains(cidr, ip)))
-  const found = new Map<ServiceKey, Words>()
-  for (const { key, externalIps } of listing) {
+  const byService = new Map<ServiceKey, Words>()
+  for (const { key, externalIps } of withExternalIps) {
     const ip = externalIps?.find(
       (externalIp) => !assigned.has(externalIp) && isInPool(externalIp) && nodeOf(externalIp, nodes) === undefined,
     )
     if (ip === undefined) continue
-    found.set(key, {
+    byService.set(key, {
       message: `no node announces ${ip}, because spec.externalIPs requests no address of a pool`,
       remedy: `request it with the annotation metallb.io/loadBalancerIPs: ${ip}. If another program announces it, take it out of the pool`,
     })
   }
-  return found
+  return byService
 }
 
-const MAX_SHARED = 5
+const MAX_EXPLAINED_IPS = 5
 
 export interface Unshared {
   readonly message: string
   readonly refusal: Refusal
 }
 
-/** Why Services that find no free address do not share one either, although others have their sharing key. */
+/** Explains why Services that find no free IP cannot share one either, although other Services have their sharing key. */
 export function findUnshared(
   { services }: ClusterFacts,
   { decisions, index }: Decided,
 ): ReadonlyMap<ServiceKey, readonly Unshared[]> {
   const sharers = services.values().filter(({ sharingKey }) => sharingKey !== '')
-  const found = new Map<ServiceKey, readonly Unshared[]>()
+  const byService = new Map<ServiceKey, readonly Unshared[]>()
   const listIps = ({ key }: ServiceView): readonly Ip[] => {
     const decision = decisions.get(key)
     return decision !== undefined && 'ips' in decision ? decision.ips : []
   }
-  const findsNone = ({ key }: ServiceView): boolean => {
+  const findsNoFreeIp = ({ key }: ServiceView): boolean => {
     const decision = decisions.get(key)
     return decision !== undefined && 'refusal' in decision && ['PoolsExhausted', 'PoolExhausted'].includes(decision.refusal.why)
   }
-  for (const views of Map.groupBy(sharers, ({ sharingKey }) => sharingKey).values()) {
-    const held = [...new Set(views.flatMap(listIps))].slice(0, MAX_SHARED)
-    for (const view of views.filter(findsNone))
-      found.set(
-        view.key,
-        held.flatMap((ip) => describeUnshared(ip, index.whyNotHold(ip, view))),
+  for (const group of Map.groupBy(sharers, ({ sharingKey }) => sharingKey).values()) {
+    const groupIps = [...new Set(group.flatMap(listIps))].slice(0, MAX_EXPLAINED_IPS)
+    for (const service of group.filter(findsNoFreeIp))
+      byService.set(
+        service.key,
+        groupIps.flatMap((ip) => describeUnshared(ip, index.whyNotHold(ip, service))),
       )
   }
-  return found
+  return byService
 }
 
 function describeUnshared(ip: Ip, refusal: Refusal | undefined): readonly Unshared[] {
-  const isOfKey =
+  const failsDespiteKey =
     refusal?.why === 'PortInUse' || refusal?.why === 'TooManySharers' || (refusal?.why === 'SharingDiffers' && refusal.differs)
-  return refusal && isOfKey
+  return refusal && failsDespiteKey
     ? [{ refusal, message: `it cannot share ${ip} by its metallb.io/allow-shared-ip: ${describeRefusal(refusal)}` }]
     : []
 }

@@ -1,4 +1,6 @@
-/** The words for the address plan, which `addresses`, `pools`, `explain` and the page share. */
+/**
+ * Formats the "address plan", which says how each IP of the pools is used, for `addresses`, `pools`, `explain` and the web page.
+ */
 import {
   type AddressUse,
   type PlannedAddress,
@@ -13,30 +15,30 @@ import { timeText } from '../words/times.ts'
 import type { Reason } from './explanation.ts'
 import { remedyFor } from './remedies.ts'
 
-/** A number; above 2^53 its digits. */
+/** A number of IPs. It is a decimal string if it is too large for a safe integer. */
 export type Count = number | string
 
 export const toCount = (n: bigint): Count => (n <= BigInt(Number.MAX_SAFE_INTEGER) ? Number(n) : String(n))
 
-/** The digits of an IPv6 pool are of no use. */
+/** Abbreviates the huge counts of IPv6 pools, whose digits help no reader. */
 export const shortCount = (count: Count): string => (Number(count) < 1e12 ? String(count) : '>10^12')
 
-/** A stretch of the address plan. `-o json` prints it. */
+/** A range of consecutive IPs with the same use. `-o json` prints it. */
 export interface AddressRow {
   readonly first: string
   readonly last: string
   readonly count: Count
-  /** Null: the address is in use, and no pool has it. */
+  /** The pool, or null for an IP that is in use although no pool has it. */
   readonly pool: string | null
   readonly state: AddressUse
-  /** The Services that use it, or the one for which it is in cool-down. */
+  /** The Services that use the IP, or the one for which it is in cool-down. */
   readonly services: readonly string[]
   readonly reservation: string | null
   /** The namespaces and Services that its reservation is for. */
   readonly for: readonly string[]
   /** The end of the cool-down, or of the reservation. */
   readonly until: string | null
-  /** Only an address that NetBox closes has it: why, or for whom. */
+  /** Why the IP is unavailable in NetBox, or who has it there. Other IPs lack this field. */
   readonly closedByNetBox?: string
 }
 
@@ -61,7 +63,7 @@ export function toAddressRow({ pool, stretch }: PlannedAddress): AddressRow {
 export const rangeText = ({ first, last }: Pick<AddressRow, 'first' | 'last'>): string =>
   first === last ? first : `${first}-${last}`
 
-/** It says what the state alone does not. */
+/** Returns the details that the row's `state` does not show, such as its reservation. */
 export function describeRow({ state, pool, reservation, for: whom, until, closedByNetBox }: AddressRow): string {
   const reserved = `reservation ${reservation}${whom.length > 0 ? ` for ${whom.join(', ')}` : ''}`
   return [
@@ -74,25 +76,26 @@ export function describeRow({ state, pool, reservation, for: whom, until, closed
     .join(', ')
 }
 
-const labelled = (what: string, { text }: Selector): string => (text === '' ? `all ${what}` : `${what} with ${text}`)
+const describeSelector = (what: string, { text }: Selector): string => (text === '' ? `all ${what}` : `${what} with ${text}`)
 
-/** Returns no entry for a pool that all Services may use. */
+/** Describes the namespaces and Services that may use the pool. The list is empty if all may. */
 export function listTeams({ allocation }: PoolView): readonly string[] {
   if (allocation === undefined) return []
   const namespaces = [
     ...allocation.namespaces,
-    ...allocation.namespaceSelectors.map((selector) => labelled('namespaces', selector)),
+    ...allocation.namespaceSelectors.map((selector) => describeSelector('namespaces', selector)),
   ]
-  const services = allocation.serviceSelectors.map((selector) => labelled('Services', selector)).join(' or ')
+  const services = allocation.serviceSelectors.map((selector) => describeSelector('Services', selector)).join(' or ')
   if (services === '') return namespaces
   return namespaces.length === 0 ? [services] : namespaces.map((namespace) => `${namespace} (${services})`)
 }
 
+/** Describes the namespaces and Services that a reservation is bound to, or allows. */
 export function listReservedFor({ allow, autoBind, autoBindNamespaces }: Reservation): readonly string[] {
   const allowed = allow.flatMap(({ namespaces, namespaceSelector, serviceSelector }) => {
     const limits = [
-      namespaceSelector && labelled('namespaces', namespaceSelector),
-      serviceSelector && labelled('Services', serviceSelector),
+      namespaceSelector && describeSelector('namespaces', namespaceSelector),
+      serviceSelector && describeSelector('Services', serviceSelector),
     ]
     const [first = '', ...more] = [namespaces && [...namespaces].join(', '), ...limits].filter((limit) => limit !== undefined)
     return more.length === 0 ? first : `${first} (${more.join(', ')})`
@@ -100,7 +103,7 @@ export function listReservedFor({ allow, autoBind, autoBindNamespaces }: Reserva
   return [...new Set([...autoBindNamespaces, ...autoBind, ...allowed])]
 }
 
-/** A held release comes first in every answer: the operator must decide it. */
+/** Describes a mass release that the controller holds back, and how the operator can undo or confirm it. */
 export function describeHeldRelease({ token, lost, assigned, because }: ReleaseHold, namespace: string): Reason {
   const remedy = remedyFor({ why: 'MassReleaseHeld', count: lost.size, token, because }, namespace)
   return {

@@ -1,4 +1,7 @@
-/** The nodes that may announce a Service, and the one that does: from the speakers, else computed from the facts by the speakers' own rules. */
+/**
+ * Builds the layer 2 part of an explanation: which nodes may announce a Service, and which one does. `reportedPart` uses the
+ * speakers' answers, and `computedPart` runs the speakers' rules on the cluster's objects.
+ */
 
 import type { ClusterFacts } from '@clarion/cluster'
 import {
@@ -26,7 +29,10 @@ import { trustsStatus } from '../cluster/weigh-testimonies.ts'
 import { describeConflict } from './address-faults.ts'
 import type { AnnouncementPart, CandidatePart, OwnerPart } from './explanation.ts'
 
-/** The speakers' answers to `/explain`. `reports`: their ServiceL2Status objects, for an owner that did not answer. */
+/**
+ * Merges the speakers' replies to `/explain`. `reports` are the ServiceL2Status objects, which stand in for an owner that did not
+ * reply. If no speaker replied, it returns only the reasons, in `silent`.
+ */
 export function reportedPart(
   replies: readonly SpeakerReply[],
   reports: readonly AnnouncingNode[],
@@ -44,20 +50,21 @@ export function reportedPart(
     if ('failure' in read) silent.push({ from, failure: read.failure })
     else states.push(read.state)
   }
-  const far = findInOtherSubnets(states)
-  const near = states.filter(({ node }) => !far.has(node))
-  const nearReports = reports.filter(({ node }) => !far.has(node))
+  const inOtherSubnets = findInOtherSubnets(states)
+  const lanStates = states.filter(({ node }) => !inOtherSubnets.has(node))
+  const lanReports = reports.filter(({ node }) => !inOtherSubnets.has(node))
   // The owner's answer counts; the others show whether they agree.
-  const [best, ...rest] = near.toSorted((a, b) => Number(holds(b)) - Number(holds(a)))
+  const [best, ...rest] = lanStates.toSorted((a, b) => Number(ownsAnAddress(b)) - Number(ownsAnAddress(a)))
   const notes = silenceNotes(silent)
   if (best === undefined) return { silent: notes }
-  const others = rest.filter((state) => !agree(state, best)).map(({ node }) => `${node} and ${best.node} disagree`)
+  const disagreements = rest.filter((state) => !agree(state, best)).map(({ node }) => `${node} and ${best.node} disagree`)
   const owner = best.addresses[0]?.owner
-  // Without an owner, only the first candidate knows why it does not answer.
-  const silentOwner = states.some(({ node }) => node === owner)
+  // If the owner did not reply, its ServiceL2Status may say why it does not announce. Without an owner, any such status counts,
+  // because only the first candidate knows the reason.
+  const refusingStatus = states.some(({ node }) => node === owner)
     ? undefined
     : reports.find(({ node, interfaces }) => node === (owner ?? node) && interfaces === undefined)
-  const refusal = readUnanswered(silentOwner?.unanswered ?? '') ?? null
+  const refusal = readUnanswered(refusingStatus?.unanswered ?? '') ?? null
   const restarting = new Set(best.addresses.map(({ standsInFor }) => standsInFor))
   return {
     from: 'speakers',
@@ -71,13 +78,15 @@ export function reportedPart(
       }),
     ),
     owners: best.addresses.flatMap((owned) =>
-      silentOwner === undefined ? ownerParts(owned, near, nearReports) : [{ ...partOf(owned), node: null, interfaces: [] }],
+      refusingStatus === undefined
+        ? ownerParts(owned, lanStates, lanReports)
+        : [{ ...partOf(owned), node: null, interfaces: [] }],
     ),
-    notes: [...conflictNotes(states), ...others, ...notes],
+    notes: [...conflictNotes(states), ...disagreements, ...notes],
   }
 }
 
-/** The nodes that clients of none of the Service's addresses reach. */
+/** Finds the nodes outside the subnets of all the Service's IPs. They elect an owner on their own LAN, where no client asks. */
 function findInOtherSubnets(states: readonly ServiceState[]): ReadonlySet<string> {
   const answering = states.flatMap(({ node, addresses }) =>
     addresses.filter((addressState) => addressState.owner === node && addressState.answered !== false),
@@ -100,7 +109,10 @@ function conflictNote(address: string, owner: string, machine: MachineState): st
   return `${who} answers for ${address} too, on ${machine.interface} of ${owner}: ${remedy}`
 }
 
-/** One for each answering node: on other links it may be another one. Nodes without an answer come from their ServiceL2Status. */
+/**
+ * Lists the nodes that answer for one IP. Each link can have another one. The sources are, in this order: a node's own reply, its
+ * ServiceL2Status, and what another speaker sees on its links.
+ */
 function ownerParts(
   owned: OwnerState,
   states: readonly ServiceState[],
@@ -109,33 +121,33 @@ function ownerParts(
   const { address, owner, since, holders = [] } = owned
   const asked = new Set(states.map(({ node }) => node))
   const answering = states.flatMap(({ node, addresses, interfaces }) => {
-    const held = addresses.find((addressState) => addressState.address === address && addressState.owner === node)
-    return held === undefined || held.answered === false ? [] : { ...held, interfaces }
+    const ownership = addresses.find((addressState) => addressState.address === address && addressState.owner === node)
+    return ownership === undefined || ownership.answered === false ? [] : { ...ownership, interfaces }
   })
-  const said = answering.map((held): OwnerPart => ({ ...partOf(held), interfaces: held.interfaces }))
-  // Unlike `/state`, this answer also has the owner that a speaker sees on another node.
+  const fromSpeakers = answering.map((ownership): OwnerPart => ({ ...partOf(ownership), interfaces: ownership.interfaces }))
+  // Unlike `/state`, a reply to `/explain` also names an owner on another node, so `owned` can confirm a status too.
   const witnesses = owner === null ? answering : [...answering, owned]
   const missed = new Set(
     states.flatMap(({ candidates }) =>
       candidates.items.flatMap((candidate) => (candidate.standing === 'NoSpeaker' ? candidate.node : [])),
     ),
   )
-  const reported = reports
+  const fromStatuses = reports
     .filter((report) => answers(report) && trustsStatus(report.node, witnesses, asked, missed))
     .map(({ node, interfaces = [], lastMove }): OwnerPart => {
       const [because = null, member = null] = lastMove?.split(' ') ?? []
       return { address, node, interfaces, since: node === owner ? since : null, because, member }
     })
-  const known = new Set([...said, ...reported].map(({ node }) => node))
-  const unknown = Map.groupBy(
-    holders.filter(({ node }) => !known.has(node) && !asked.has(node)),
+  const listedNodes = new Set([...fromSpeakers, ...fromStatuses].map(({ node }) => node))
+  const unlistedOwners = Map.groupBy(
+    holders.filter(({ node }) => !listedNodes.has(node) && !asked.has(node)),
     ({ node }) => node,
   )
-  const seen = Array.from(unknown, ([node, links]): OwnerPart => {
+  const fromNeighbours = Array.from(unlistedOwners, ([node, links]): OwnerPart => {
     const interfaces = links.map((link) => link.interface)
     return { address, node, interfaces, since: null, because: null, member: null }
   })
-  const all = [...said, ...reported, ...seen]
+  const all = [...fromSpeakers, ...fromStatuses, ...fromNeighbours]
   if (all.length > 0) return all
   return [{ ...partOf(owned), node: owner !== null && asked.has(owner) ? null : owner, interfaces: [] }]
 }
@@ -149,9 +161,9 @@ const partOf = ({ address, owner, since, because, member, standsInFor }: OwnerSt
   standsInFor,
 })
 
-const holds = ({ node, addresses }: ServiceState): boolean => addresses.some(({ owner }) => owner === node)
+const ownsAnAddress = ({ node, addresses }: ServiceState): boolean => addresses.some(({ owner }) => owner === node)
 
-/** Whether two speakers name the same owners. On other links another node may answer: one of them knows both then. */
+/** Whether two speakers name the same owners. Owners on different links are no disagreement if one speaker knows both. */
 const agree = (a: ServiceState, b: ServiceState): boolean =>
   a.refused === b.refused &&
   a.addresses.length === b.addresses.length &&
@@ -160,7 +172,10 @@ const agree = (a: ServiceState, b: ServiceState): boolean =>
     return other !== undefined && (namesOwner(addressState, other.owner) || namesOwner(other, addressState.owner))
   })
 
-/** From the facts, if no speaker could be reached. A folder without their pods shows manifests, not speakers that are gone. */
+/**
+ * Computes the layer 2 part from the cluster's objects, without asking a speaker. A folder without speakers' pods has only
+ * manifests, so each node is assumed to run one.
+ */
 export function computedPart(
   key: ServiceKey,
   connection: ClusterConnection,
@@ -169,36 +184,40 @@ export function computedPart(
 ): AnnouncementPart {
   const { name, facts, unread, client } = connection
   const condition = facts.services.get(key)?.announcedCondition
-  const reported = (condition?.status === 'False' ? readUnanswered(condition.message) : undefined) ?? null
-  const part = { from: 'computed', at, no: reported, advertisements: [], candidates: [], owners: [], notes: [] } as const
-  const blind = ['Node', 'EndpointSlice', 'Pod'].filter((kind) => unread.has(kind))
-  if (blind.length > 0) {
-    const owners = writtenOwners(key, facts)
-    const notes = [`the nodes that may announce it cannot be computed: ${blind.join(', ')} may not be listed`]
+  const conditionRefusal = (condition?.status === 'False' ? readUnanswered(condition.message) : undefined) ?? null
+  const part = { from: 'computed', at, no: conditionRefusal, advertisements: [], candidates: [], owners: [], notes: [] } as const
+  const unreadKinds = ['Node', 'EndpointSlice', 'Pod'].filter((kind) => unread.has(kind))
+  if (unreadKinds.length > 0) {
+    const owners = listStatusOwners(key, facts)
+    const notes = [`the nodes that may announce it cannot be computed: ${unreadKinds.join(', ')} may not be listed`]
     return { ...part, from: owners.length === 0 ? 'unknown' : 'statuses', owners, notes }
   }
   if (config === undefined) return { ...part, from: 'unknown', notes: ['it cannot be computed: the configuration has faults'] }
-  const decided = announce(toAnnounceFacts(connection, config), key, rank)
+  const announcement = announce(toAnnounceFacts(connection, config), key, rank)
   const running = [...facts.speakers.values()].map(({ node }) => node)
   const isAssumed = running.length === 0 && client === undefined
   const alive = new Set(isAssumed ? facts.nodes.keys() : running)
-  const refusal = unanswered(decided, alive) ?? reported
-  if ('why' in decided) return { ...part, no: refusal }
-  const rankOf = new Map(decided.candidates.map((node, i) => [node, i + 1]))
+  const refusal = unanswered(announcement, alive) ?? conditionRefusal
+  if ('why' in announcement) return { ...part, no: refusal }
+  const rankOf = new Map(announcement.candidates.map((node, i) => [node, i + 1]))
   // The election says who should answer. The statuses say who does, as for `clarion owners`.
-  const written = writtenOwners(key, facts)
-  const candidates = explain(decided, alive, written[0]?.node ?? expectedOwner(decided, alive, believedHealth(facts))).map(
+  const statusOwners = listStatusOwners(key, facts)
+  const candidates = explain(
+    announcement,
+    alive,
+    statusOwners[0]?.node ?? expectedOwner(announcement, alive, believedHealth(facts)),
+  ).map(
     ({ node, standing }): CandidatePart => ({ node, standing, rank: rankOf.get(node) ?? null, remedy: standingRemedy(standing) }),
   )
   const owner = candidates.find(({ standing }) => standing === 'Owner')?.node ?? null
   const unknown = { interfaces: [], since: null, because: null, member: null }
-  const expected = decided.ips.map((address) => ({ address, node: reported === null ? owner : null, ...unknown }))
+  const expected = announcement.ips.map((address) => ({ address, node: conditionRefusal === null ? owner : null, ...unknown }))
   return {
     ...part,
     no: refusal,
-    advertisements: decided.advertisements.map(({ name }) => name),
+    advertisements: announcement.advertisements.map(({ name }) => name),
     candidates,
-    ...(written.length > 0 ? { from: 'statuses', owners: written } : { owners: expected }),
+    ...(statusOwners.length > 0 ? { from: 'statuses', owners: statusOwners } : { owners: expected }),
     notes: [
       ...(isAssumed ? [`no pod of a speaker is in ${name}: this is computed as if each node had one`] : []),
       ...(alive.size === 0 ? ['no pod of a speaker was found: check --speaker-labels'] : []),
@@ -206,8 +225,8 @@ export function computedPart(
   }
 }
 
-/** From the speakers' ServiceL2Status objects. */
-function writtenOwners(key: ServiceKey, facts: ClusterFacts): readonly OwnerPart[] {
+/** Lists the owners that the ServiceL2Status objects name. */
+function listStatusOwners(key: ServiceKey, facts: ClusterFacts): readonly OwnerPart[] {
   return (facts.services.get(key)?.ips ?? []).flatMap((address) =>
     statusesOf(key, facts).flatMap(({ node, interfaces }): readonly OwnerPart[] =>
       interfaces === undefined ? [] : [{ address, node, interfaces, since: null, because: null, member: null }],

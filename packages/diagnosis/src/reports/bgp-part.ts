@@ -1,4 +1,7 @@
-/** Which node sends the routes of a Service to which peer: the speakers' own rules, joined with the sessions that they report. */
+/**
+ * Builds the BGP part of an explanation: which node sends a Service's routes to which peer. It runs the speakers' rules, and
+ * joins the result with the sessions that they report.
+ */
 import {
   type AnnounceFacts,
   believedHealth,
@@ -25,58 +28,64 @@ import type { Decided } from '../cluster/decide.ts'
 import { toAnnounceFacts } from '../cluster/decide.ts'
 import type { BgpPart, RoutePart } from './explanation.ts'
 
-/** undefined: no BGPAdvertisement is known to cover the Service. */
+/** Returns undefined if no BGPAdvertisement is known to cover the Service. */
 export function bgpPart(
-  view: ServiceView,
+  service: ServiceView,
   connection: ClusterConnection,
   { config, bgpFaults }: Pick<Decided, 'config' | 'bgpFaults'>,
   health = believedHealth(connection.facts),
 ): BgpPart | undefined {
   const { facts, unread } = connection
   const sessions = facts.sessions && believedSessions(facts.sessions, facts.speakers)
-  const pool = config && poolOfAll(view, config.pools)
-  const covered = config && pool && coverage(view, pool.name, { ...config, l2Advertisements: [] })
-  const isBlind = sessions === undefined || unread.has('Node') || unread.has('EndpointSlice')
-  if (config === undefined || covered?.by !== 'OnlyBGP' || isBlind) return readCondition(view)
-  // A speaker that obeys the exclude label reports that it sends nothing.
-  const known = { ...toAnnounceFacts(connection, config), nodes: nodesAsReported(facts, health), ignoreExcludeLB: true }
-  const reach = createReach(known, sessions)(view.key)
+  const pool = config && poolOfAll(service, config.pools)
+  const covered = config && pool && coverage(service, pool.name, { ...config, l2Advertisements: [] })
+  const lacksObjects = sessions === undefined || unread.has('Node') || unread.has('EndpointSlice')
+  if (config === undefined || covered?.by !== 'OnlyBGP' || lacksObjects) return readCondition(service)
+  // The label exclude-from-external-load-balancers is ignored here, because a speaker that obeys it reports that it sends
+  // nothing.
+  const announceFacts = { ...toAnnounceFacts(connection, config), nodes: nodesAsReported(facts, health), ignoreExcludeLB: true }
+  const reach = createReach(announceFacts, sessions)(service.key)
   const waits = believedWaits(facts)
   const adviseOn = ({ name }: NodeView): string => {
     const [verdict, wait] = [health.get(name), waits.get(name)]
     return verdict ? describeHealth(verdict).remedy : wait ? bgpWords(wait).remedy : ''
   }
-  const sorted = [...known.nodes.values()].sort((a, b) => a.name.localeCompare(b.name))
-  const refusing = new Set(bgpFaults.flatMap((fault) => fault.nodes ?? []))
+  const sortedNodes = [...announceFacts.nodes.values()].sort((a, b) => a.name.localeCompare(b.name))
+  const refusingNodes = new Set(bgpFaults.flatMap((fault) => fault.nodes ?? []))
   const verdict = 'sentTo' in reach ? { sentTo: reach.sentTo, no: null } : { sentTo: [], no: reasonOf(reach.why) }
   // Nodes that refuse the BGP objects may send by the last valid ones, which only the controller knows.
-  const ofController = refusing.size > 0 && verdict.no !== null ? readCondition(view) : undefined
+  const fromCondition = refusingNodes.size > 0 && verdict.no !== null ? readCondition(service) : undefined
   return {
-    ...(ofController ?? verdict),
-    warning: view.onlyLocalEndpoints ? findStrayTraffic(view, known) : null,
+    ...(fromCondition ?? verdict),
+    warning: service.onlyLocalEndpoints ? findStrayTraffic(service, announceFacts) : null,
     advertisements: covered.advertisements,
-    routes: sorted.flatMap((node) =>
-      refusing.has(node.name) ? noRoutes(node, 'BGPConfigRefused') : routesOf(view.key, node, known, sessions, adviseOn(node)),
+    routes: sortedNodes.flatMap((node) =>
+      refusingNodes.has(node.name)
+        ? noRoutes(node, 'BGPConfigRefused')
+        : routesOf(service.key, node, announceFacts, sessions, adviseOn(node)),
     ),
   }
 }
 
 const reasonOf = (why: string) => ({ why, ...bgpWords(why) })
 
-/** Why nodes without an endpoint get traffic for a Service of policy Local, which they drop. */
+/**
+ * Warns if nodes without an endpoint get traffic for a Service with externalTrafficPolicy: Local, and so drop it. The cause is
+ * another Service on the same IP, or an aggregated route.
+ */
 function findStrayTraffic({ key, ips }: ServiceView, facts: AnnounceFacts): BgpPart['warning'] {
   const sharing = [...facts.services.values()].filter((other) => other.ips.some((ip) => ips.includes(ip)))
-  const isDrawnTo = (node: NodeView) => sharing.some((other) => 'offers' in routeService(facts, other.key, node))
+  const attractsTraffic = (node: NodeView) => sharing.some((other) => 'offers' in routeService(facts, other.key, node))
   const decisions = Array.from(facts.nodes.values(), (node) => ({ node, routed: routeService(facts, key, node) }))
-  if (decisions.some(({ node, routed }) => 'why' in routed && routed.why === 'NoLocalEndpoints' && isDrawnTo(node)))
+  if (decisions.some(({ node, routed }) => 'why' in routed && routed.why === 'NoLocalEndpoints' && attractsTraffic(node)))
     return reasonOf('SharedAddressLocal')
   return decisions.some(({ routed }) => 'offers' in routed && lacksHostRoute(routed)) ? reasonOf('AggregateOnly') : null
 }
 
-/** Many accounts may not list BGPPeers, because they can have passwords. The controller's verdict is in the Service. */
-function readCondition(view: ServiceView): BgpPart | undefined {
-  const sentTo = peersInCondition(view)?.split(', ') ?? []
-  const refusal = whyUnsentInCondition(view) ?? null
+/** Reads the controller's verdict from the Service's condition. Many accounts may not list BGPPeers, which can have passwords. */
+function readCondition(service: ServiceView): BgpPart | undefined {
+  const sentTo = peersInCondition(service)?.split(', ') ?? []
+  const refusal = whyUnsentInCondition(service) ?? null
   return sentTo.length === 0 && refusal === null
     ? undefined
     : { sentTo, no: refusal, warning: null, advertisements: [], routes: [] }

@@ -1,3 +1,4 @@
+/** Words the controller's decision about a Service's IPs for the user, with a fix for each refusal. */
 import {
   type AddressIndex,
   type ConfigObjects,
@@ -12,43 +13,48 @@ import type { DecisionPart, Reason } from './explanation.ts'
 import { areForeign, type Nodes, remedyForRequest, STOP_OTHER } from './foreign-addresses.ts'
 import { poolRemedy, remedyFor } from './remedies.ts'
 
-/** A remedy depends on them too. */
+/** The facts about the cluster that a message or a fix may mention. */
 export interface ReasonContext {
-  /** Clarion's. */
+  /** Clarion's namespace. */
   readonly namespace: string
   readonly nodes: Nodes
   readonly pools?: ConfigObjects['pools']
 }
 
-/** `index`: after all decisions. */
-export function decisionPart(decision: Decision, view: ServiceView, index: AddressIndex, context: ReasonContext): DecisionPart {
+/** `index` must have the state after the decisions about all Services. */
+export function decisionPart(
+  decision: Decision,
+  service: ServiceView,
+  index: AddressIndex,
+  context: ReasonContext,
+): DecisionPart {
   const isKept = decision.decision === 'Kept' || decision.decision === 'NotOurs'
-  const held = 'ips' in decision ? decision : undefined
+  const assignment = 'ips' in decision ? decision : undefined
   return {
     decision: decision.decision,
-    addresses: held?.ips ?? [],
-    pool: held?.pool ?? null,
+    addresses: assignment?.ips ?? [],
+    pool: assignment?.pool ?? null,
     how: 'how' in decision ? decision.how : null,
     no: decisionReason(decision, context),
     lost: lossReason(decision, context),
     additional: 'additional' in decision && decision.additional !== undefined ? reasonOf(decision.additional, context) : null,
-    pools: (isKept ? [] : explainPools(view, index, Date.now())).map((answer) => ({
+    pools: (isKept ? [] : explainPools(service, index, Date.now())).map((answer) => ({
       pool: answer.pool,
       says: answer.says,
       family: answer.family ?? null,
-      remedy: poolRemedy(answer, Boolean(view.sharingKey)),
+      remedy: poolRemedy(answer, Boolean(service.sharingKey)),
     })),
   }
 }
 
 export function reasonOf(refusal: Refusal, { namespace, pools = [] }: ReasonContext): Reason {
-  const isUntried = refusal.why === 'PoolsExhausted' && refusal.untried
-  const onRequest = isUntried && pools.find(({ spec }) => !spec.autoAssign && spec.serviceAllocation === undefined)
-  const request = onRequest ? `request pool ${onRequest.name} with the annotation metallb.io/address-pool, or ` : ''
+  const hasNoAutomaticPool = refusal.why === 'PoolsExhausted' && refusal.untried
+  const manualPool = hasNoAutomaticPool && pools.find(({ spec }) => !spec.autoAssign && spec.serviceAllocation === undefined)
+  const request = manualPool ? `request pool ${manualPool.name} with the annotation metallb.io/address-pool, or ` : ''
   return { why: refusal.why, message: describeRefusal(refusal, pools), remedy: request + remedyFor(refusal, namespace) }
 }
 
-/** Events keep MetalLB's texts, because people search for them. These replace the ones that are hard to understand. */
+/** Words a refusal. Events keep MetalLB's texts, because people search for them. Here the obscure ones are replaced. */
 export function describeRefusal(refusal: Refusal, pools: ConfigObjects['pools'] = []): string {
   switch (refusal.why) {
     case 'OutsideEveryPool': {
@@ -70,14 +76,14 @@ export function describeRefusal(refusal: Refusal, pools: ConfigObjects['pools'] 
   }
 }
 
-/** Why it cannot keep the addresses of its status; null if it can. */
+/** Returns why the Service cannot keep the IPs in its status, or null if it can. */
 export function lossReason(decision: Decision, context: ReasonContext): Reason | null {
   if (!('lost' in decision) || decision.lost === undefined) return null
   const reason = reasonOf(decision.lost, context)
   return areForeign(decision.lost, context.nodes) ? { ...reason, remedy: STOP_OTHER } : reason
 }
 
-/** Why it does not get its request, or is not Clarion's. */
+/** Returns why the Service does not get its request, or why Clarion does not handle it. Otherwise it returns null. */
 export function decisionReason(decision: Decision, context: ReasonContext): Reason | null {
   if ('refusal' in decision) {
     const reason = reasonOf(decision.refusal, context)

@@ -1,4 +1,7 @@
-/** Why a Service has its address, or none, and which node answers for it, as a value. `-o json` prints it. */
+/**
+ * The result of `clarion explain`: why a Service has its IP or none, and who announces it. `-o json` prints it, so the field
+ * names are public. In each part, `no` is the refusal, or null if there is none.
+ */
 
 import type { Standing } from '@clarion/core'
 import type { Attempt, Verdict } from '../connect/trial.ts'
@@ -9,26 +12,26 @@ export interface Explanation {
   readonly verdict: Verdict
   readonly cluster: string
   readonly at: string
-  /** The addresses in its status. */
+  /** The IPs in the Service's status. */
   readonly addresses: readonly string[]
-  /** Those of them that serve no client, although the Service is announced. It is left out if there is none. */
+  /** The IPs that serve no client, although the Service is announced. The field is left out if there are none. */
   readonly unserved?: readonly (Reason & { readonly address: string })[]
   readonly pool: string | null
-  /** As kubectl writes them: `80/TCP`. */
+  /** The ports as kubectl writes them: `80/TCP`. */
   readonly ports: readonly string[]
   /** It is null if EndpointSlices may not be listed. */
   readonly readyPods: ReadyPods | null
   readonly claims: readonly { readonly address: string; readonly pool: string; readonly phase: string }[]
-  /** Former addresses that are kept for it. */
+  /** The Service's former IPs that are kept for it during their cool-down. */
   readonly rests: readonly { readonly address: string; readonly pool: string; readonly until: string }[]
   readonly decision: DecisionPart
-  /** Layer 2. */
+  /** The announcement in layer 2. */
   readonly announcement: AnnouncementPart
   /** It is left out if no BGPAdvertisement covers the Service. */
   readonly bgp?: BgpPart | undefined
   /** The node whose death would be worst. It is left out for a folder, and for a Service that is not announced. */
   readonly nodeFailure?: NodeFailure | undefined
-  /** It is there only with --connect. */
+  /** The result of the test connections, with --connect. */
   readonly connection?: Attempt | undefined
   /** Other facts for the reader: faults of the configuration, unreadable objects. */
   readonly notes: readonly string[]
@@ -40,7 +43,7 @@ export interface ReadyPods {
   readonly nodes: readonly string[]
 }
 
-/** A refusal in all its forms. */
+/** A refusal: its name for scripts (`why`), its message, and its fix. */
 export interface Reason {
   readonly why: string
   readonly message: string
@@ -50,17 +53,19 @@ export interface Reason {
 export interface DecisionPart {
   /** The decision's type in core: Kept, Granted, Refused, Cleared, NotOurs. */
   readonly decision: string
-  /** The addresses that the rules give it. */
+  /** The IPs that the controller's rules give the Service. */
   readonly addresses: readonly string[]
   readonly pool: string | null
   /** The source of new addresses. */
   readonly how: string | null
   readonly no: Reason | null
-  /** Why it cannot keep the addresses of its status. */
+  /** Why the Service cannot keep the IPs in its status. */
   readonly lost: Reason | null
   /** Why a PreferDualStack Service has one address only. */
   readonly additional: Reason | null
-  /** The answer of each pool, in the order in which they are tried; none if it keeps its addresses. */
+  /**
+   * Whether each pool could serve the Service, in the order in which they are tried. It is empty if the Service keeps its IPs.
+   */
   readonly pools: readonly {
     readonly pool: string
     readonly says: string
@@ -71,8 +76,8 @@ export interface DecisionPart {
 
 export interface AnnouncementPart {
   /**
-   * `speakers`: from their answers; `computed`: from the facts by the same rules, because no speaker could be reached; `statuses`: from
-   * their ServiceL2Status objects, because neither was possible; `unknown`: there are none of those either.
+   * The source of `owners`: the speakers' replies, or else their ServiceL2Status objects, or else an election that was computed
+   * from the cluster's objects. It is `unknown` if none of these was possible.
    */
   readonly from: 'speakers' | 'computed' | 'statuses' | 'unknown'
   readonly at: string
@@ -86,7 +91,9 @@ export interface AnnouncementPart {
 
 export interface CandidatePart {
   readonly node: string
+  /** The node's place in the election, from 1. It is null if the node is not eligible. */
   readonly rank: number | null
+  /** Why the node does or does not announce. A speaker of a later version may send other values. */
   readonly standing: Standing | (string & {})
   readonly remedy: string
 }
@@ -96,9 +103,10 @@ export interface OwnerPart {
   readonly node: string | null
   readonly interfaces: readonly string[]
   readonly since: string | null
+  /** The reason for the last change of owner. `member` is the other node that was involved. */
   readonly because: string | null
   readonly member: string | null
-  /** `node` answers with the MAC of this node, whose speaker restarts. */
+  /** The node whose speaker restarts. Meanwhile `node` answers with that node's MAC. */
   readonly standsInFor?: string | null | undefined
 }
 
@@ -113,7 +121,7 @@ export interface BgpPart {
 
 export interface RoutePart {
   readonly node: string
-  /** Null: the node has no route for the Service. */
+  /** The BGPPeer, or null if the node has no route for the Service. */
   readonly peer: string | null
   /** The default gateways that the node dials for this peer. */
   readonly gateways?: readonly string[]
@@ -130,7 +138,7 @@ const STANDINGS: Readonly<Record<string, string>> = {
   Unhealthy: 'unhealthy',
 }
 
-/** The node that the rules elect may not announce, for example because its speaker is down. */
+/** Words a node's role. An elected node is only the "first choice" until it is seen to announce: its speaker may be down. */
 export function describeStanding({ node, standing }: CandidatePart, { from, owners }: AnnouncementPart): string {
   const isSeen = from !== 'computed' && owners.some((owner) => owner.node === node)
   return standing === 'Owner' && !isSeen ? 'first choice' : (STANDINGS[standing] ?? standing)
@@ -148,7 +156,7 @@ export function describeTakeover({ because, member }: Pick<OwnerPart, 'because' 
   return because === null || member === null ? undefined : (causes[because] ?? `taken over from ${member}`)
 }
 
-/** A Service that only BGP should announce has no L2Advertisement, and that is no fault. */
+/** Whether the layer 2 part matters. A Service that only BGP should announce has no L2Advertisement, and that is no fault. */
 export const usesLayer2 = ({ bgp, announcement }: Pick<Explanation, 'bgp' | 'announcement'>): boolean =>
   bgp === undefined || announcement.advertisements.length + announcement.owners.length > 0
 

@@ -1,4 +1,7 @@
-/** Addresses that Clarion does not write into a Service, such as those of nodes. A remedy that adds them to a pool would be wrong. */
+/**
+ * Recognises external IPs that cannot be from Clarion, such as those of nodes. The usual fix, to add them to a pool, would be
+ * wrong.
+ */
 import type { NodeView, Refusal } from '@clarion/core'
 import { cidrContains, type Ip } from '@clarion/inet'
 
@@ -16,7 +19,7 @@ export function areForeign(lost: Refusal, nodes: Nodes): boolean {
   return lost.why === 'OutsideEveryPool' && lost.ips.some((ip) => nodeOf(ip, nodes) !== undefined)
 }
 
-/** The remedy for a Service that requests the address of a node. Undefined: it requests none. */
+/** Returns the fix for a Service that requests the IP of a node, or undefined for any other refusal. */
 export function remedyForRequest(refusal: Refusal, nodes: Nodes): string | undefined {
   if (refusal.why !== 'OutsideEveryPool') return undefined
   const ip = refusal.ips.find((candidate) => nodeOf(candidate, nodes) !== undefined)

@@ -1,4 +1,7 @@
-/** The node that answers for each address: from the speakers, else from their ServiceL2Status objects. `-o json` prints it. */
+/**
+ * Builds the result of `clarion owners`: which node answers for each IP, according to the speakers, or else to their
+ * ServiceL2Status objects. `-o json` prints it.
+ */
 import {
   type AddressState,
   believedHealth,
@@ -31,15 +34,19 @@ export interface OwnerReports {
 export interface OwnerReport {
   readonly address: string
   readonly service: string
-  /** Null: no node reports that it answers. */
+  /** The owner, or null if no node reports that it answers. */
   readonly node: string | null
   readonly interfaces: readonly string[]
   readonly since: string | null
+  /** The reason for the last change of owner, or why there is none. `member` is the other node that was involved. */
   readonly because: string | null
   readonly member: string | null
-  /** `node` answers with the MAC of this node, whose speaker restarts, so traffic stays there. */
+  /** The node whose speaker restarts. Meanwhile `node` answers with that node's MAC, so that traffic stays there. */
   readonly standsInFor: string | null
-  /** `speaker`: it reports it now. `status`: its last report. `bgp`: only routers are told, so it has no owner. `nobody`: none does */
+  /**
+   * The source of the row: the speaker's reply, or its ServiceL2Status. An IP without an owner has `bgp` if it is sent to
+   * routers, and otherwise `nobody`.
+   */
   readonly from: 'speaker' | 'status' | 'bgp' | 'nobody'
 }
 
@@ -47,7 +54,7 @@ export async function ownerReports(connection: ClusterConnection, at: string): P
   const { states, silent } = readStates(await connection.ask('/state'))
   const notes = [
     ...listHealthNotes(believedHealth(connection.facts, states)),
-    ...states.flatMap(complaints),
+    ...states.flatMap(listSpeakerNotes),
     ...silenceNotes(silent),
   ]
   const { name, client, facts } = connection
@@ -58,7 +65,7 @@ export async function ownerReports(connection: ClusterConnection, at: string): P
   const missing = connection.unread.get('ServiceL2Status')
   if (missing !== undefined) notes.push(whyUnread(missing, connection.installation))
   notes.push(...facts.faults.map(({ where, message }) => `${where}: ${message}`))
-  if (isElsewhere(connection))
+  if (seemsWrongNamespace(connection))
     notes.push(`the namespace ${connection.namespace} has no pool and no speaker: name Clarion’s with --namespace`)
   return { cluster: connection.name, at, owners, notes, isBlind: states.length === 0 && cannotSeeOwners(connection) }
 }
@@ -66,20 +73,20 @@ export async function ownerReports(connection: ClusterConnection, at: string): P
 export const isInScope = ({ service }: Pick<OwnerReport, 'service'>, { settings }: ClusterConnection): boolean =>
   settings.serviceNamespace === undefined || service.startsWith(`${settings.serviceNamespace}/`)
 
-const isElsewhere = ({ facts }: ClusterConnection): boolean =>
+const seemsWrongNamespace = ({ facts }: ClusterConnection): boolean =>
   facts.config.pools.length + facts.speakers.size + facts.announced.size === 0
 
-/** Unless a speaker answers, the lack of a status proves nothing then. */
+/** Whether the ServiceL2Status objects are out of sight. Unless a speaker replies, an IP may then have an unknown owner. */
 export const cannotSeeOwners = (connection: ClusterConnection): boolean =>
-  connection.unread.has('ServiceL2Status') || isElsewhere(connection)
+  connection.unread.has('ServiceL2Status') || seemsWrongNamespace(connection)
 
-/** One line per address and node that reports an answer for it. */
+/** Returns a row for each IP and each node that answers for it, or one row without a node. */
 export function reportOwners(connection: ClusterConnection, states: readonly SpeakerState[]): readonly OwnerReport[] {
-  // A speaker names only its first addresses, so its ServiceL2Status objects speak for the others.
-  const asked = new Set(states.filter(({ addresses }) => addresses.more === 0).map(({ node }) => node))
+  // A speaker truncates a long list of IPs. It then counts as not heard, so that its ServiceL2Status objects fill the gap.
+  const fullyReported = new Set(states.filter(({ addresses }) => addresses.more === 0).map(({ node }) => node))
   const writers = new Set([...connection.facts.announced.values()].flat().map(({ node }) => node))
   const missed = findMissed(writers, states.map(summarizeState))
-  return listOwners(connection, { holders: indexAnswering(states), heard: asked, missed })
+  return listOwners(connection, { holders: indexAnswering(states), heard: fullyReported, missed })
 }
 
 export interface OwnerSources {
@@ -92,10 +99,10 @@ export interface OwnerSources {
 
 export function listOwners(connection: ClusterConnection, sources: OwnerSources): readonly OwnerReport[] {
   const services = [...connection.facts.services.values()].filter((view) => isHandled(view, connection) && view.ips.length > 0)
-  return services.flatMap((view) => view.ips.flatMap((ip) => ownersOf(ip, view, sources, connection))).sort(byServiceThenAddress)
+  return services.flatMap((view) => view.ips.flatMap((ip) => ownersOf(ip, view, sources, connection))).sort(byServiceThenNode)
 }
 
-/** Two rows if two nodes do: such cases are what the command is for. */
+/** Returns the rows of one IP. If two nodes answer for it, both are shown, because the user must see that. */
 function ownersOf(
   address: string,
   view: ServiceView,
@@ -103,21 +110,22 @@ function ownersOf(
   connection: ClusterConnection,
 ): readonly OwnerReport[] {
   const { key } = view
-  const said = (linkOwners.get(address) ?? []).map((held): OwnerReport => {
-    const { owner: node, interfaces, since, because, member, standsInFor = null } = held
+  const fromSpeakers = (linkOwners.get(address) ?? []).map((ownership): OwnerReport => {
+    const { owner: node, interfaces, since, because, member, standsInFor = null } = ownership
     return { address, service: key, node, interfaces, since, because, member, standsInFor, from: 'speaker' }
   })
-  const written = statusesOf(key, connection.facts).filter(
-    ({ node }) => !said.some((owner) => owner.node === node) && trustsStatus(node, linkOwners.get(address) ?? [], heard, missed),
+  const trustedStatuses = statusesOf(key, connection.facts).filter(
+    ({ node }) =>
+      !fromSpeakers.some((owner) => owner.node === node) && trustsStatus(node, linkOwners.get(address) ?? [], heard, missed),
   )
-  const last = written.flatMap(({ node, interfaces, lastMove }): readonly OwnerReport[] => {
+  const fromStatuses = trustedStatuses.flatMap(({ node, interfaces, lastMove }): readonly OwnerReport[] => {
     const [because = null, member = null] = lastMove?.split(' ') ?? []
     const standsInFor = because === 'StandsIn' ? member : null
     return interfaces === undefined
       ? []
       : [{ address, service: key, node, interfaces, since: null, because, member, standsInFor, from: 'status' }]
   })
-  const all = [...said, ...last]
+  const all = [...fromSpeakers, ...fromStatuses]
   if (all.length > 0) return all
   const unowned = { address, service: key, node: null, interfaces: [], since: null, member: null, standsInFor: null }
   const peers = peersInCondition(view)
@@ -132,12 +140,12 @@ function ownersOf(
   ]
 }
 
-function complaints({ node, missing, links, addresses }: SpeakerState): readonly string[] {
+function listSpeakerNotes({ node, missing, links, addresses }: SpeakerState): readonly string[] {
   const unnamed = addresses.more > 0 ? [`${node} holds ${addresses.more} more addresses than it names`] : []
   return [...describeTroubles(node, missing, links.items), ...unnamed]
 }
 
-/** Nodes with the same verdict share a note. */
+/** Describes the unhealthy and waiting nodes. Nodes with the same verdict share a note. */
 export function listHealthNotes(byNode: Iterable<readonly [string, NodeHealth]>): readonly string[] {
   const alike = Map.groupBy(
     byNode,
@@ -146,24 +154,24 @@ export function listHealthNotes(byNode: Iterable<readonly [string, NodeHealth]>)
   )
   return Array.from(
     alike,
-    ([words, some]) => `${nameSome(some.map(([node]) => node).sort())} ${some.length === 1 ? 'is' : 'are'} ${words}`,
+    ([words, group]) => `${nameSome(group.map(([node]) => node).sort())} ${group.length === 1 ? 'is' : 'are'} ${words}`,
   )
 }
 
 export function describeTroubles(node: string, missing: readonly string[], links: readonly LinkState[]): readonly string[] {
-  const dark = links.filter(({ carrier }) => carrier === false).map(({ name }) => name)
+  const withoutCarrier = links.filter(({ carrier }) => carrier === false).map(({ name }) => name)
   return [
     ...(missing.length > 0 ? [`${node} is not ready: ${missing.join(', ')}`] : []),
-    ...(dark.length > 0 ? [`${node} has no carrier on ${dark.join(', ')}`] : []),
+    ...(withoutCarrier.length > 0 ? [`${node} has no carrier on ${withoutCarrier.join(', ')}`] : []),
   ]
 }
 
-function byServiceThenAddress(a: OwnerReport, b: OwnerReport): number {
+function byServiceThenNode(a: OwnerReport, b: OwnerReport): number {
   const [x, y] = a.service === b.service ? [a.node ?? '', b.node ?? ''] : [a.service, b.service]
   return Number(x > y) - Number(x < y)
 }
 
-/** The member is the subject of MemberLost and its kin. For BetterCandidate it is the former owner. */
+/** Words a change of owner: "MemberLost n1" names the lost node, and "BetterCandidate, from n1" the former owner. */
 function describeBecause({ because, member }: Pick<OwnerReport, 'because' | 'member'>): string {
   return [because ?? [], member ?? []].flat().join(because === 'BetterCandidate' ? ', from ' : ' ')
 }

@@ -26,22 +26,23 @@ export interface PeerSession {
   readonly problem: { readonly why: string; readonly message: string; readonly remedy: string } | null
 }
 
+/** Builds the result of `clarion peers`. With `names`, it has only the sessions of those BGPPeers. */
 export function peerReports(connection: ClusterConnection, names: readonly string[], at: string): PeerReports {
   const { facts, unread } = connection
   const unreadStates = unread.get('ConfigurationState')
   if (unreadStates !== undefined) throw new CommandRefused(whyUnread(unreadStates, connection.installation))
-  const read = readConfig(checkableConfig(facts.config, unread), { nodes: facts.nodes })
-  const bgp = 'config' in read ? read.config.bgp : undefined
+  const validation = readConfig(checkableConfig(facts.config, unread), { nodes: facts.nodes })
+  const bgp = 'config' in validation ? validation.config.bgp : undefined
   const sessions = listSessions(connection, bgp)
-  const written = (facts.config.bgp?.peers ?? []).map(({ name }) => name)
-  refuseUnknownPeers(names, [...written, ...sessions.map(({ peer }) => peer)])
-  const idle = (bgp?.peers ?? []).filter(({ name }) => !sessions.some(({ peer }) => peer === name))
+  const configuredPeers = (facts.config.bgp?.peers ?? []).map(({ name }) => name)
+  refuseUnknownPeers(names, [...configuredPeers, ...sessions.map(({ peer }) => peer)])
+  const peersWithoutNode = (bgp?.peers ?? []).filter(({ name }) => !sessions.some(({ peer }) => peer === name))
   const notes = [
-    ...[...('faults' in read ? read.faults : []), ...read.bgpFaults.map(nameNodes)].map(
+    ...[...('faults' in validation ? validation.faults : []), ...validation.bgpFaults.map(nameNodes)].map(
       ({ message }) => `the configuration is refused, and the last valid one stays in force: ${message}`,
     ),
     ...facts.faults.map(({ where, message }) => `${where}: ${message}`),
-    ...idle.map(({ name }) => `BGPPeer ${name} selects no node`),
+    ...peersWithoutNode.map(({ name }) => `BGPPeer ${name} selects no node`),
     ...(sessions.length > 0 && facts.config.bgp?.advertisements.length === 0
       ? ['there is no BGPAdvertisement, so the sessions carry no routes']
       : []),
@@ -62,16 +63,16 @@ export function refuseUnknownPeers(names: readonly string[], known: readonly str
 
 /** The reported sessions, and those that the configuration asks for and no speaker reports. */
 export function listSessions({ facts }: ClusterConnection, bgp?: BgpConfig): readonly PeerSession[] {
-  const believed = believedSessions(facts.sessions ?? new Map(), facts.speakers)
-  const nodes = new Set([...facts.nodes.keys(), ...believed.keys()])
+  const reportsByNode = believedSessions(facts.sessions ?? new Map(), facts.speakers)
+  const nodes = new Set([...facts.nodes.keys(), ...reportsByNode.keys()])
   const sessions = [...nodes].flatMap((node) => {
-    const view = facts.nodes.get(node)
-    const reports = new Map(believed.get(node)?.map((report) => [report.peer, report]))
-    const wanted = bgp === undefined || view === undefined ? [] : peersOn(bgp, view).map(({ name }) => name)
-    return [...new Set([...wanted, ...reports.keys()])].map((peer) => ({
+    const nodeView = facts.nodes.get(node)
+    const reports = new Map(reportsByNode.get(node)?.map((report) => [report.peer, report]))
+    const wantedPeers = bgp === undefined || nodeView === undefined ? [] : peersOn(bgp, nodeView).map(({ name }) => name)
+    return [...new Set([...wantedPeers, ...reports.keys()])].map((peer) => ({
       peer,
       node,
-      ...describeReport(reports.get(peer), view?.notReady === true),
+      ...describeReport(reports.get(peer), nodeView?.notReady === true),
     }))
   })
   return sessions.sort((a, b) => a.peer.localeCompare(b.peer) || a.node.localeCompare(b.node))

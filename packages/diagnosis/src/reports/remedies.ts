@@ -15,7 +15,7 @@ const ONE_OF_EACH = 'request exactly one address for each of its spec.ipFamilies
 const NOT_THIS_POOL = 'request neither this pool nor an address of it'
 const TO_SHARE = 'the same metallb.io/allow-shared-ip and different ports'
 
-const REFUSALS: Remedies = {
+const REFUSAL_REMEDIES: Remedies = {
   PoolsUnknown: () => 'fix the faults of the configuration',
   NoPools: (_, namespace) =>
     `create an IPAddressPool in the namespace ${namespace}, because pools elsewhere are ignored (kubectl get ipaddresspools -A); \`clarion convert\` makes pools of MetalLB’s former ConfigMap`,
@@ -109,7 +109,7 @@ const REFUSALS: Remedies = {
   OtherAllocatorActive: () => 'stop the other controller, MetalLB’s or another of this class',
 }
 
-const POOLS: { readonly [W in PoolAnswer['says']]: (pool: string) => string } = {
+const POOL_REMEDIES: { readonly [W in PoolAnswer['says']]: (pool: string) => string } = {
   HasRoom: () => '',
   NotAutoAssign: (pool) => `request it: metallb.io/address-pool: ${pool}`,
   NoSuchFamily: () => 'add addresses of this family',
@@ -123,15 +123,15 @@ const POOLS: { readonly [W in PoolAnswer['says']]: (pool: string) => string } = 
   QuotaExceeded: () => 'raise the AddressQuota, or release an address that counts against it',
 }
 
-/** `namespace`: Clarion's. */
+/** Returns the fix for a refusal. `namespace` is Clarion's namespace. */
 export function remedyFor(refusal: Refusal, namespace: string): string {
-  const remedy: (refusal: never, namespace: string) => string = REFUSALS[refusal.why]
+  const remedy: (refusal: never, namespace: string) => string = REFUSAL_REMEDIES[refusal.why]
   return remedy(refusal as never, namespace)
 }
 
-/** Empty for a pool with free addresses. */
+/** Returns what would let this pool serve the Service. The text is empty if the pool has room for it. */
 export function poolRemedy({ pool, says }: PoolAnswer, wantsToShare = false): string {
   if (says === 'Full' && wantsToShare)
-    return `${POOLS.Full(pool)}, or share one: both Services need ${TO_SHARE}, and with externalTrafficPolicy: Local the same pods`
-  return POOLS[says](pool)
+    return `${POOL_REMEDIES.Full(pool)}, or share one: both Services need ${TO_SHARE}, and with externalTrafficPolicy: Local the same pods`
+  return POOL_REMEDIES[says](pool)
 }

@@ -1,4 +1,4 @@
-/** The address plan of the cluster as it is, without what the controller is about to assign. */
+/** Computes how the IPs of each pool are used now (the "address plan"), without what the controller is about to assign. */
 
 import { indexedFacts } from '@clarion/cluster'
 import { type AddressIndex, type AddressPlan, planAddresses, rebuildAddressIndex } from '@clarion/core'
@@ -12,6 +12,7 @@ import type { Reason } from './explanation.ts'
 export interface PoolSurvey {
   readonly plan: AddressPlan
   readonly index: AddressIndex
+  /** The mass release that waits for an operator's confirmation, if there is one. */
   readonly held: Reason | null
   /** Objects that cannot be read: a missing pool may be among them. */
   readonly notes: readonly string[]
@@ -27,10 +28,10 @@ export function surveyPools(
     throw new CommandRefused(`The configuration has faults, so its pools cannot be counted: ${faults[0]?.message}.`)
   const index = rebuildAddressIndex({ ...indexedFacts(facts), config, lbClass })
   const plan = planAddresses(index)
-  const known = config.pools.map(({ name }) => name)
-  const unknown = names.find((name) => !known.includes(name))
+  const poolNames = config.pools.map(({ name }) => name)
+  const unknown = names.find((name) => !poolNames.includes(name))
   if (unknown !== undefined)
-    throw new CommandRefused(`There is no IPAddressPool ${JSON.stringify(unknown)}${didYouMean(unknown, known) || '.'}`)
+    throw new CommandRefused(`There is no IPAddressPool ${JSON.stringify(unknown)}${didYouMean(unknown, poolNames) || '.'}`)
   return {
     plan: names.length === 0 ? plan : { pools: plan.pools.filter(({ view }) => names.includes(view.name)), outside: [] },
     index,

@@ -13,18 +13,19 @@ export interface UnannouncedContext {
   readonly workload?: Workload | undefined
 }
 
+/** Replacements for a reason's message and fix. An empty object keeps the general texts. */
 type Words = Partial<Omit<Reason, 'why'>>
 
-export function describeUnannounced(reason: Reason, view: ServiceView, context: UnannouncedContext): Reason {
-  if (reason.why === 'NoMatchingAdvertisement') return { ...reason, ...describeUnadvertised(view, context) }
-  if (reason.why === 'IPNotAllowed') return { ...reason, ...describeForeign(view, context) }
-  if (reason.why === 'NoEndpoints' && context.workload) return { ...reason, ...describeWorkload(view, context.workload) }
-  if (reason.why === 'NoSpeaker' && view.onlyLocalEndpoints) return { ...reason, ...describeSpeakerless(view, context) }
-  if (reason.why === 'NoLocalEndpoints') return { ...reason, ...describeNodeless(view, context) }
+export function describeUnannounced(reason: Reason, service: ServiceView, context: UnannouncedContext): Reason {
+  if (reason.why === 'NoMatchingAdvertisement') return { ...reason, ...describeUnadvertised(service, context) }
+  if (reason.why === 'IPNotAllowed') return { ...reason, ...describeNodeIp(service, context) }
+  if (reason.why === 'NoEndpoints' && context.workload) return { ...reason, ...describeWorkload(service, context.workload) }
+  if (reason.why === 'NoSpeaker' && service.onlyLocalEndpoints) return { ...reason, ...describeSpeakerless(service, context) }
+  if (reason.why === 'NoLocalEndpoints') return { ...reason, ...describeNodeless(service, context) }
   return reason
 }
 
-/** Without any pod of a speaker, the fault is not that of one node. */
+/** Whether a ready node has no speaker although other nodes do. If no speaker runs at all, the fault is not that of one node. */
 export const lacksSpeaker = (name: string, { speakers, nodes }: ClusterFacts): boolean =>
   speakers.size > 0 && nodes.get(name)?.notReady === false && !speakers.values().some(({ node }) => node === name)
 
@@ -37,7 +38,9 @@ function describeSpeakerless({ key }: ServiceView, { connection: { facts } }: Un
   return { message, remedy: RUN_SPEAKER }
 }
 
-/** The endpoints of the API servers, and many that a person has written, name no node. No further pod would help them. */
+/**
+ * Explains endpoints that name no node, such as those of the API servers and many hand-written ones. More pods would not help.
+ */
 function describeNodeless({ key }: ServiceView, { connection: { facts } }: UnannouncedContext): Words {
   const slices = facts.endpoints.get(key) ?? []
   if (slices.length === 0 || slices.some(({ servingNodes }) => servingNodes.length > 0)) return {}
@@ -47,12 +50,12 @@ function describeNodeless({ key }: ServiceView, { connection: { facts } }: Unann
   }
 }
 
-function describeUnadvertised(view: ServiceView, { connection, config }: UnannouncedContext): Words {
-  const pool = config && poolOfAll(view, config.pools)?.name
+function describeUnadvertised(service: ServiceView, { connection, config }: UnannouncedContext): Words {
+  const pool = config && poolOfAll(service, config.pools)?.name
   if (config === undefined || pool === undefined || config.l2Advertisements.some(({ pools }) => pools.has(pool))) return {}
   // Without the permission to list BGPPeers, the BGPAdvertisements are not validated, so neither kind can be blamed.
   if (config.bgp === undefined && connection.facts.config.bgp?.advertisements.length) return {}
-  const { by, others = [] } = coverage(view, pool, config) ?? {}
+  const { by, others = [] } = coverage(service, pool, config) ?? {}
   if (by === 'None' && others.length > 0)
     return {
       message: `its labels do not match spec.serviceSelectors of ${nameSome(others)}`,
@@ -65,8 +68,8 @@ function describeUnadvertised(view: ServiceView, { connection, config }: Unannou
   }
 }
 
-/** The usual remedy would add the IP of a node to a pool. */
-function describeForeign({ ips }: ServiceView, { connection: { facts } }: UnannouncedContext): Words {
+/** Explains an external IP that belongs to a node. The general fix would wrongly add it to a pool. */
+function describeNodeIp({ ips }: ServiceView, { connection: { facts } }: UnannouncedContext): Words {
   const ip = ips.find((candidate) => nodeOf(candidate, facts.nodes) !== undefined)
   return ip === undefined ? {} : { message: `${ip} is the IP of node ${nodeOf(ip, facts.nodes)?.name}`, remedy: STOP_OTHER }
 }

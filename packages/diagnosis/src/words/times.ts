@@ -1,4 +1,4 @@
-/** Milliseconds since the epoch, in Kubernetes' format. */
+/** Formats milliseconds since the epoch as Kubernetes does: RFC 3339 in UTC, with whole seconds. */
 export const timeText = (ms: number): string => `${new Date(ms).toISOString().slice(0, 19)}Z`
 
 /** An age in kubectl's format: two units at most, and only one if the first is large. */

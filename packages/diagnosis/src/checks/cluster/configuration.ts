@@ -1,3 +1,7 @@
+/**
+ * Checks the pools, advertisements and BGP objects. `allocation.isBlind` means that a kind which the controller's rules need
+ * could not be listed, so their results are not reported.
+ */
 import type { ConfigFault } from '@clarion/core'
 import { faultWithoutObject } from '@clarion/core'
 import { findForbidden, listUnread } from '../../cluster/connection.ts'
@@ -10,6 +14,7 @@ import { type Finding, note, problem, skipped, warning } from '../finding.ts'
 
 const FAULTS_PAGE = 'docs/reference/configuration-faults.md'
 
+/** Finds the Services that a mass release would strip of their IPs. The controller holds it until an operator confirms it. */
 export function findHeldRelease({ connection, allocation: { isBlind, releaseHold, config } }: Evidence): readonly Finding[] {
   if (isBlind || releaseHold === undefined || config === undefined) return []
   const words = describeHeldRelease(releaseHold, connection.namespace)
@@ -22,6 +27,7 @@ export function findHeldRelease({ connection, allocation: { isBlind, releaseHold
   }))
 }
 
+/** Finds the objects that fail validation, or cannot be parsed. */
 export function findConfigurationFaults({ connection: { facts, unread }, allocation }: Evidence): readonly Finding[] {
   const refused = allocation.isBlind ? [] : [...allocation.faults, ...allocation.bgpFaults]
   const unchecked = whyUnchecked(unread, facts.config)
@@ -33,28 +39,32 @@ export function findConfigurationFaults({ connection: { facts, unread }, allocat
   ]
 }
 
-/** A new installation has no pool yet, and that hurts nobody. */
+/** Reports that no pool exists. While there is no Service either, as in a new installation, that is only a note. */
 export function findNoPools({ connection, allocation: { isBlind, config, services } }: Evidence): readonly Finding[] {
   if (isBlind || config?.pools.length !== 0) return []
   const remedy = remedyFor({ why: 'NoPools' }, connection.namespace)
-  const found =
+  const finding =
     services.length === 0
       ? note('there is no pool yet', remedy)
       : problem('there is no IPAddressPool, so no Service can get an address', remedy)
-  return [{ ...found, name: 'Address pools', state: 'none', line: found.message }]
+  return [{ ...finding, name: 'Address pools', state: 'none', line: finding.message }]
 }
 
+/** Reports the warnings of the validation: the objects are accepted, but probably do not do what their author meant. */
 export function findMistakes({ connection, allocation, services }: Evidence): readonly Finding[] {
   if (allocation.isBlind) return []
-  // The Services of a pool without an advertisement have the same trouble, and a more exact remedy.
-  const silentPools = new Set(services.unanswered.map(({ allocatedFromPool }) => `IPAddressPool/${allocatedFromPool}`))
-  const isMeant = ({ fault, object }: ConfigFault) =>
+  // A pool without an advertisement is not reported if its Services are: `findUnannounced` gives them a more exact fix. It is
+  // also fine if another program announces the IPs.
+  const unannouncedPools = new Set(services.unanswered.map(({ allocatedFromPool }) => `IPAddressPool/${allocatedFromPool}`))
+  const isSuppressed = ({ fault, object }: ConfigFault) =>
     (fault === 'PoolNotAdvertised' || fault === 'PoolOnlyBGPAdvertised') &&
-    (silentPools.has(object) || hasOtherAnnouncer(connection))
-  return allocation.warnings.filter((warning) => !isMeant(warning)).map((fault) => describeFault('probably a mistake', fault))
+    (unannouncedPools.has(object) || hasOtherAnnouncer(connection))
+  return allocation.warnings
+    .filter((warning) => !isSuppressed(warning))
+    .map((fault) => describeFault('probably a mistake', fault))
 }
 
-/** It is only a warning, because the pool may come later, or belong to another installation. */
+/** Finds the objects that match no pool. That is only a warning: the pool may come later, or belong to another installation. */
 export function findWithoutPool({ allocation: { isBlind, unmatched } }: Evidence): readonly Finding[] {
   const remedy = 'adapt it to the present pools, or delete it if no other installation or later pool needs it'
   return isBlind
@@ -78,6 +88,7 @@ function describeFault(state: string, fault: ConfigFault): Finding {
   return { level: 'problem', name, state: 'unknown name', why, message, remedy }
 }
 
+/** Reports the kinds that the user's account could not list, as skipped checks. */
 export function describeAccount({ connection }: Evidence): readonly Finding[] {
   const kind = findForbidden(connection)?.unread
   if (kind === undefined) return listUnread(connection).map(skipped)

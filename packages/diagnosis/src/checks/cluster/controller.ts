@@ -1,3 +1,4 @@
+/** Checks the controller: whether one leads, whether it can write, and whether the API server reaches its webhook. */
 import { BLOCKED_NODE_MESSAGE, BLOCKED_NODE_REMEDY, refusedWriteMessage } from '@clarion/core'
 import { type ControllerState, leaderOf } from '../../cluster/ask-controllers.ts'
 import { ifRead, isUnread } from '../../cluster/reading.ts'
@@ -9,12 +10,15 @@ import { describeStop, describeUnready, REACH_API_SERVER } from './pod-words.ts'
 const REFUSED_WRITE_REMEDY =
   'exempt the controller’s account from the webhook or policy that the message names, or give it the roles of this release'
 
-/** Without a leader, the controller's reports in its ConfigurationState are old. */
+/**
+ * Finds a leader that is not ready, and the Services whose writes the API server refuses. Without a leader it reports nothing,
+ * because the controller's ConfigurationState is then stale.
+ */
 export function findControllerFaults({ connection, controllers }: Evidence): readonly Finding[] {
   if (hasNoLeader(connection)) return []
   const { lease, facts } = connection
   const { pod: name = '', missing = [] } = ifRead(controllers)?.find(({ pod }) => pod === leaderOf(lease)) ?? {}
-  // The reasons differ in the name of the Service, and would each become a line.
+  // The Service's name is cut out of the API server's message, so that Services with the same refusal share one line.
   const describeRefusal = (key: string, reason: string) => refusedWriteMessage(reason.replaceAll(`"${key.split('/')[1]}"`, '"…"'))
   const refusal = {
     level: 'problem',
@@ -33,6 +37,7 @@ export function findControllerFaults({ connection, controllers }: Evidence): rea
     : [{ level: 'problem', name, state: 'not ready', ...describeUnready(missing) }, ...refused]
 }
 
+/** Finds the nodes that the controller cannot probe. If one of them died, the controller could not mark its pods NotReady. */
 export function findBlockedMarking({ connection }: Evidence): readonly Finding[] {
   const nodes = hasNoLeader(connection) ? [] : (connection.facts.blockedNodes ?? [])
   return nodes.map((name) => ({ ...problem(BLOCKED_NODE_MESSAGE, BLOCKED_NODE_REMEDY), name, is: 'node', state: 'not reached' }))
@@ -54,14 +59,14 @@ function describeNoLeader({ connection, controllers: reading, deadNodes }: Evide
   const controllers = ifRead(reading)
   const symptom = `no controller ${lease === 'absent' ? 'has led here yet' : 'leads'}, so new Services get no address`
   const isOnDeadNode = ({ node, missing }: ControllerState) => missing === undefined && deadNodes.has(node)
-  // A replacement that cannot start is the more urgent fault.
-  const first =
+  // One pod is chosen to explain the symptom. A replacement that cannot start is more urgent than the pod on a dead node.
+  const suspect =
     controllers?.find((controller) => !isOnDeadNode(controller) && isStuck(controller)) ??
     controllers?.find(isOnDeadNode) ??
     controllers?.[0]
-  if (first !== undefined) {
-    const { message, remedy } = (isOnDeadNode(first) ? describeDeadNode : whyNotLeading)(first, namespace)
-    return { message: `${symptom}. Pod ${first.pod}: ${message}`, remedy }
+  if (suspect !== undefined) {
+    const { message, remedy } = (isOnDeadNode(suspect) ? describeDeadNode : whyNotLeading)(suspect, namespace)
+    return { message: `${symptom}. Pod ${suspect.pod}: ${message}`, remedy }
   }
   if (controllers === undefined || installation?.isKnown !== true)
     return {
@@ -72,6 +77,7 @@ function describeNoLeader({ connection, controllers: reading, deadNodes }: Evide
   return { message: `${symptom}. The controller has no pod`, remedy }
 }
 
+/** Whether the pod is not scheduled, not running, or not ready. */
 const isStuck = ({ node, stoppedBy, missing }: ControllerState): boolean =>
   node === '' || stoppedBy !== undefined || Boolean(missing?.length)
 
@@ -91,11 +97,12 @@ function whyNotLeading({ pod, node, stoppedBy, missing, healthPort }: Controller
   }
 }
 
-const LEFTOVER_REMEDY =
+const WEBHOOK_CONFIG_REMEDY =
   'its configuration has a wrong certificate or Service. If an earlier installation of MetalLB or Clarion has left a second one, delete only that: kubectl get validatingwebhookconfigurations'
-const WEBHOOK_REMEDY =
+const WEBHOOK_NETWORK_REMEDY =
   'let the API server reach the controller’s pod on TCP 9443: check firewalls, NetworkPolicies, the pod network, and NO_PROXY of the API server'
 
+/** Evaluates the API server's answer to the dry run of `probeWebhook`. */
 export function checkWebhook({ webhook }: Evidence): readonly Finding[] {
   if (isUnread(webhook)) return []
   const { answer } = webhook
@@ -105,12 +112,12 @@ export function checkWebhook({ webhook }: Evidence): readonly Finding[] {
     return [
       problem(
         `a webhook did not answer a dry run within ${WEBHOOK_SECONDS} s, so pools and advertisements may be refused`,
-        WEBHOOK_REMEDY,
+        WEBHOOK_NETWORK_REMEDY,
       ),
     ]
   const name = /failed calling webhook "([^"]*)"/.exec(message)?.[1]
   if (name === undefined) return [skipped(`the dry run of an L2Advertisement was refused: ${message}`)]
-  const ownRemedy = /x509|service "[^"]*" not found/.test(message) ? LEFTOVER_REMEDY : WEBHOOK_REMEDY
+  const ownRemedy = /x509|service "[^"]*" not found/.test(message) ? WEBHOOK_CONFIG_REMEDY : WEBHOOK_NETWORK_REMEDY
   const remedy = name.endsWith('.metallb.io') ? ownRemedy : `repair the webhook ${name}, which is not Clarion’s`
   return [problem(`pools and advertisements cannot be applied: ${message}`, remedy)]
 }

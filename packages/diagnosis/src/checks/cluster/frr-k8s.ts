@@ -10,16 +10,21 @@ import { type Finding, problem, skipped } from '../finding.ts'
 export const HAND_OVER =
   'run the remaining steps of the migration, which hand the sessions over node by node (docs/reference/migration.md#frr-k8s)'
 
-/** A Service has one of these reasons while frr-k8s holds its sessions. */
+/** The reasons that a Service shows while frr-k8s, and not the speaker, has the BGP sessions. */
 export const NO_SESSION: readonly string[] = ['SessionsDown', 'NoSessionAtEndpoints']
 
-function listFrozen({ frrConfigurations, speakers }: Evidence): readonly FrrConfiguration[] {
-  const held = listHeldNodes(speakers.sessions)
-  return (ifRead(frrConfigurations) ?? []).filter(({ node = '', routers }) => held.includes(node) && routers.length > 0)
+/** Lists MetalLB's FRRConfigurations whose sessions still run. They are "frozen", because MetalLB no longer updates them. */
+function listFrozenConfigurations({ frrConfigurations, speakers }: Evidence): readonly FrrConfiguration[] {
+  const nodesWithForeignSession = listHeldNodes(speakers.sessions)
+  return (ifRead(frrConfigurations) ?? []).filter(
+    ({ node = '', routers }) => nodesWithForeignSession.includes(node) && routers.length > 0,
+  )
 }
 
 export const listFrozenRoutes = (evidence: Evidence): readonly Cidr[] =>
-  [...new Set(listFrozen(evidence).flatMap(({ prefixes }) => prefixes))].flatMap((prefix) => parseCidr(prefix) ?? [])
+  [...new Set(listFrozenConfigurations(evidence).flatMap(({ prefixes }) => prefixes))].flatMap(
+    (prefix) => parseCidr(prefix) ?? [],
+  )
 
 export function findUnfinishedHandOver(evidence: Evidence): readonly Finding[] {
   const { frrConfigurations } = evidence
@@ -27,7 +32,7 @@ export function findUnfinishedHandOver(evidence: Evidence): readonly Finding[] {
     return [
       skipped(`frr-k8s may still have the sessions, and its FRRConfigurations cannot be read: ${frrConfigurations.failure}`),
     ]
-  const nodes = listFrozen(evidence).flatMap(({ node }) => node ?? [])
+  const nodes = listFrozenConfigurations(evidence).flatMap(({ node }) => node ?? [])
   if (nodes.length === 0) return []
   const message = `the hand-over from frr-k8s is unfinished on ${nameNodes(nodes)}. Its routes are frozen, so they follow neither Services nor pods`
   return [problem(message, HAND_OVER)]

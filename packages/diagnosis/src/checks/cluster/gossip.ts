@@ -1,4 +1,4 @@
-/** Finds the faults between speakers. Only the speakers know them. */
+/** Checks whether the speakers hear each other, by gossip and by heartbeats. It relies on their answers to `/state`. */
 import { describeLosses, SLOW_REMEDIES, type SpeakerState, UNSTEADY_REMEDY } from '@clarion/core'
 import { gossipPorts } from '../../cluster/gossip-ports.ts'
 import { nameSome } from '../../cluster/speaker-answers.ts'
@@ -12,12 +12,13 @@ function listFitSpeakers({ states }: Evidence): readonly SpeakerState[] {
   return states.filter(({ missing, links }) => missing.length === 0 && links.items.some(({ carrier }) => carrier))
 }
 
-/** Every speaker should have all others among its gossip members. */
+/** Finds the speakers that are cut off from gossip. In a healthy cluster, each speaker has all others among its members. */
 export function findGossipOutsiders(evidence: Evidence): readonly Finding[] {
+  // A truncated list of members (`more` > 0) cannot show that a node is missing.
   const gossiping = listFitSpeakers(evidence).flatMap(({ node, members }) =>
     members?.more === 0 ? { node, members: new Set(members.items) } : [],
   )
-  const apart = gossiping.flatMap(({ node, members }) =>
+  const separatedPairs = gossiping.flatMap(({ node, members }) =>
     gossiping.filter((other) => !members.has(other.node)).map((other) => [node, other.node] as const),
   )
   const ports = gossipPorts(evidence.connection.facts.speakers.values())
@@ -26,7 +27,7 @@ export function findGossipOutsiders(evidence: Evidence): readonly Finding[] {
     message: 'its speaker cannot exchange gossip (memberlist) with other speakers',
     remedy: `open port ${ports}, TCP and UDP, between the nodes in both directions`,
   }
-  return findOutsiders(apart).map((name) => ({ level: 'problem', name, is: 'node', ...words }))
+  return findOutsiders(separatedPairs).map((name) => ({ level: 'problem', name, is: 'node', ...words }))
 }
 
 const UNHEARD_REMEDY =
@@ -35,9 +36,10 @@ const UNHEARD_REMEDY =
 
 const UNHEARD = { is: 'node', state: 'no heartbeats', why: 'HeartbeatsNotHeard' } as const
 
-const nameEach = <Field extends string>(all: readonly Readonly<Record<Field, string>>[], field: Field): string =>
+const nameDistinct = <Field extends string>(all: readonly Readonly<Record<Field, string>>[], field: Field): string =>
   nameSome([...new Set(all.map((item) => item[field]))])
 
+/** Finds the nodes that flap: other speakers have lost their heartbeats several times. */
 export const findUnsteady = ({ speakers }: Evidence): readonly Finding[] =>
   speakers.unsteady.map(({ node: name, count }) => ({
     ...problem(describeLosses(count), UNSTEADY_REMEDY),
@@ -46,35 +48,42 @@ export const findUnsteady = ({ speakers }: Evidence): readonly Finding[] =>
     state: 'lost again and again',
   }))
 
-/** A new speaker may wait for the gossip key, and then needs a second to report whom it hears. */
+/** A younger speaker is not blamed for hearing nobody: it may wait for the gossip key, and then needs a second to report. */
 const HEARS_WITHIN_MS = 30_000
 
-const listSenders = (evidence: Evidence): readonly SpeakerState[] =>
+const listHeartbeatSenders = (evidence: Evidence): readonly SpeakerState[] =>
   listFitSpeakers(evidence).filter(({ node, heartbeatsFrom }) => heartbeatsFrom !== undefined && !isOnlyRouted(evidence, node))
 
 /** Returns the nodes that hear nobody, although another of these speakers sends heartbeats. */
 const listDeafNodes = (senders: readonly SpeakerState[]): readonly string[] =>
   senders.filter(({ heartbeatsFrom }) => senders.length > 1 && heartbeatsFrom?.items.length === 0).map(({ node }) => node)
 
-/** A speaker misses the nodes that have an interface in its subnet, and compete for its addresses. */
+/**
+ * Finds the speakers that lack the heartbeats of a node which has an interface in their subnet and competes for their IPs. A node
+ * with a fault of its own is left out, because that fault explains its silence.
+ */
 export function findUnheard(evidence: Evidence): readonly Finding[] {
-  const troubled = new Set(evaluateNodes(evidence).map(({ name }) => name))
+  const faultyNodes = new Set(evaluateNodes(evidence).map(({ name }) => name))
   return listFitSpeakers(evidence).flatMap(({ node, unheard: all }): readonly Finding[] => {
-    const unheard = all?.items.filter((entry) => !troubled.has(entry.node)) ?? []
-    const message = `it hears no heartbeats of ${nameEach(unheard, 'node')} on ${nameEach(unheard, 'interface')}, so failover takes seconds`
+    const unheard = all?.items.filter((entry) => !faultyNodes.has(entry.node)) ?? []
+    const message = `it hears no heartbeats of ${nameDistinct(unheard, 'node')} on ${nameDistinct(unheard, 'interface')}, so failover takes seconds`
     return unheard.length === 0 ? [] : [{ ...problem(message, UNHEARD_REMEDY), ...UNHEARD, name: node }]
   })
 }
 
-/** A speaker that hears nobody, and misses nobody either, may be alone on its LAN. */
+/**
+ * Finds the speakers that hear no heartbeats at all, but name no node that they expect to hear. They may be alone on their LAN.
+ */
 export function findDeaf(evidence: Evidence): readonly Finding[] {
-  const settled = listSenders(evidence).filter(({ at, started }) => Date.parse(at) - Date.parse(started) >= HEARS_WITHIN_MS)
+  const startedSenders = listHeartbeatSenders(evidence).filter(
+    ({ at, started }) => Date.parse(at) - Date.parse(started) >= HEARS_WITHIN_MS,
+  )
   const words = problem(
     'it hears no heartbeats of any other node, so no fast failover protects its IPs',
     `nothing if the node is alone on its LAN. If other nodes share that LAN, ${UNHEARD_REMEDY}`,
   )
-  const missing = new Set(settled.flatMap(({ node, unheard }) => (unheard?.items.length ? node : [])))
-  return listDeafNodes(settled).flatMap((name) => (missing.has(name) ? [] : { ...words, ...UNHEARD, name }))
+  const expectingHeartbeats = new Set(startedSenders.flatMap(({ node, unheard }) => (unheard?.items.length ? node : [])))
+  return listDeafNodes(startedSenders).flatMap((name) => (expectingHeartbeats.has(name) ? [] : { ...words, ...UNHEARD, name }))
 }
 
 export function describeGossip(evidence: Evidence): readonly Finding[] {
@@ -86,25 +95,25 @@ export function describeGossip(evidence: Evidence): readonly Finding[] {
 
 export function describeHeartbeats(evidence: Evidence): readonly Finding[] {
   if (isOnlyRouted(evidence)) return [skipped('only BGP announces, and its failover needs no heartbeats')]
-  const senders = listSenders(evidence)
+  const senders = listHeartbeatSenders(evidence)
   const deaf = listDeafNodes(senders)
   if (deaf.length > 0) return [note(`speakers have just started, and no heartbeat has reached ${nameSome(deaf)} yet`)]
   const isTested = senders.length > 1
-  const found = isTested
+  const finding = isTested
     ? ok('all that were asked hear heartbeats')
     : skipped('fewer than two ready speakers with heartbeats answered')
-  return [found, ...slowFindings(evidence.states)]
+  return [finding, ...describeSlowHeartbeats(evidence.states)]
 }
 
-/** A longer interval is no fault, because the bond or the number of speakers needs it. */
-function slowFindings(states: readonly SpeakerState[]): readonly Finding[] {
+/** Names the interfaces whose heartbeats are slowed down. That is no fault, because a bond or the number of speakers needs it. */
+function describeSlowHeartbeats(states: readonly SpeakerState[]): readonly Finding[] {
   const all = states.flatMap(({ node, slowInterfaces = [] }) =>
     slowInterfaces.map((slowInterface) => ({ node, ...slowInterface })),
   )
   return Array.from(
     Map.groupBy(all, ({ why }) => why),
     ([why, slow]) => {
-      const [nodes, links] = (['node', 'interface'] as const).map((field) => nameEach(slow, field))
+      const [nodes, links] = (['node', 'interface'] as const).map((field) => nameDistinct(slow, field))
       const ms = Math.max(...slow.map(({ intervalMs }) => intervalMs))
       const remedy = why in SLOW_REMEDIES ? `. To shorten that, ${SLOW_REMEDIES[why]}` : ''
       return ok(`${nodes}: heartbeats only every ${ms} ms on ${links} (${why}), so failover takes longer there${remedy}`)

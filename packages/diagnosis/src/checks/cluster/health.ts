@@ -1,4 +1,7 @@
-/** Shows the speakers' verdicts on their own nodes. After a move all connections work, so nothing else would show its cause. */
+/**
+ * Reports the health checks that each speaker runs on its own node. Once the IPs have left an unhealthy node all connections
+ * work, so a test of connections would not show the fault.
+ */
 import { type BootWait, believedWaits, bgpWords, describeHealth, type HealthReason, isBootWait } from '@clarion/core'
 import type { Evidence } from '../../evidence/evidence.ts'
 import { type Finding, note, problem, warning } from '../finding.ts'
@@ -10,7 +13,10 @@ const STATES: Readonly<Record<Exclude<HealthReason, BootWait>, string>> = {
   ClusterViewStale: 'no API server',
 }
 
-/** A failed check that moves nothing may be intended, as when kube-proxy is being replaced, so it is only a warning. */
+/**
+ * Reports a problem if a failed health check makes the node the last choice for IPs. A failure that moves no IP may be intended,
+ * as when kube-proxy is being replaced, so it is only a warning.
+ */
 export function findUnhealthyNodes({ health }: Evidence): readonly Finding[] {
   return [...health].flatMap(([name, verdict]): readonly Finding[] => {
     const { reason: why, effect } = verdict
@@ -20,7 +26,10 @@ export function findUnhealthyNodes({ health }: Evidence): readonly Finding[] {
   })
 }
 
-/** Only the wait for Cilium's agent has no deadline, so the others are no reason to act. */
+/**
+ * Finds the speakers that delay their announcements, for example after a boot. The wait for Cilium's agent is a warning, because
+ * it has no deadline. The other waits end by themselves, and are notes.
+ */
 export function findWaitingSpeakers({ connection: { facts }, health }: Evidence): readonly Finding[] {
   const afterBoot = [...health].flatMap(([name, { reason }]) => (isBootWait(reason) ? [[name, reason] as const] : []))
   return [...afterBoot, ...believedWaits(facts)].map(([name, why]): Finding => {

@@ -16,17 +16,18 @@ export function findLostPods(evidence: Evidence): readonly Finding[] {
   if (deadNodes.size === 0) return []
   const config = allocation.config ?? { pools: [], l2Advertisements: [], bgp: undefined }
   const site = describeSite(connection, config, ifRead(backends) ?? assumeBackends(connection.facts), deadNodes)
-  const living = [...connection.facts.nodes.keys()].filter((node) => !deadNodes.has(node))
+  const livingNodes = [...connection.facts.nodes.keys()].filter((node) => !deadNodes.has(node))
   const owners = Map.groupBy(speakers.owners, ({ service }) => service)
-  return listExposed(evidence, deadNodes).flatMap((view) => {
-    const ready = site.backends.ready.get(view.key) ?? []
-    const dead = [...deadNodes].filter((node) => ready.some(({ nodeName }) => nodeName === node)).sort()
-    const entries = owners.get(view.key)?.flatMap(({ node }) => (node === null || deadNodes.has(node) ? [] : node))
-    const outage = predictLostPods(site, view)(dead, entries?.length ? entries : living)
+  return listExposed(evidence, deadNodes).flatMap((service) => {
+    const readyEndpoints = site.backends.ready.get(service.key) ?? []
+    const deadPodNodes = [...deadNodes].filter((node) => readyEndpoints.some(({ nodeName }) => nodeName === node)).sort()
+    const livingOwners = owners.get(service.key)?.flatMap(({ node }) => (node === null || deadNodes.has(node) ? [] : node))
+    // Traffic enters at the IP's owner. Without a living owner, as with BGP, it is assumed to enter at every living node.
+    const outage = predictLostPods(site, service)(deadPodNodes, livingOwners?.length ? livingOwners : livingNodes)
     if (outage === undefined) return []
-    const lost = `${nameNodes(dead)} ${dead.length === 1 ? 'is' : 'are'} lost`
+    const lost = `${nameNodes(deadPodNodes)} ${deadPodNodes.length === 1 ? 'is' : 'are'} lost`
     const message = `${lost}, and connections to the pods there fail: ${describeOutage(outage)} (${outage.why})`
     const remedy = `${Number.isFinite(outage.seconds) ? 'wait, or ' : ''}bring the node back. ${SEE_PLAN}`
-    return { ...problem(message, remedy), name: view.key, is: 'service', state: 'pods on a lost node' }
+    return { ...problem(message, remedy), name: service.key, is: 'service', state: 'pods on a lost node' }
   })
 }

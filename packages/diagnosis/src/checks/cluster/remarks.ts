@@ -1,4 +1,4 @@
-/** Facts that help the reader of one Service's explanation. They would be too many for the whole cluster. */
+/** Collects the notes that `explain` prints for one Service. For all Services of a cluster they would be too many. */
 
 import type { ClusterFacts } from '@clarion/cluster'
 import { poolOfAll, type ServiceView, spanOf, whyNetBoxClosed } from '@clarion/core'
@@ -15,37 +15,37 @@ import { type Finding, note } from '../finding.ts'
 
 export function listRemarks({ connection, focus }: Evidence): readonly Finding[] {
   if (isUnread(focus)) return []
-  const { view, decided } = focus
+  const { view: service, decided } = focus
   const { facts, unread } = connection
   const remarks = [
-    ...(view.unknownAnnotations ?? []),
-    ...(view.hints ?? []),
-    ...addressesOfNodes(view, facts, decided),
-    ...closedByNetBox(view, decided),
-    ...nameUnusedReservations(view, decided),
-    ...(findUnshared(facts, decided).get(view.key) ?? []).map(({ message }) => message),
+    ...(service.unknownAnnotations ?? []),
+    ...(service.hints ?? []),
+    ...describeNodeIps(service, facts, decided),
+    ...describeIpsClosedByNetBox(service, decided),
+    ...nameUnusedReservations(service, decided),
+    ...(findUnshared(facts, decided).get(service.key) ?? []).map(({ message }) => message),
     ...decided.faults.map(({ message }) => `the configuration is refused, and the last valid one stays in force: ${message}`),
     ...decided.bgpFaults.map(({ message }) => `the BGP objects are refused, and the last valid ones stay in force: ${message}`),
-    ...whyNotAdvertised(view, connection, decided),
+    ...whyNotAdvertised(service, connection, decided),
     ...facts.faults.map(({ where, message }) => `${where}: ${message}`),
     ...connection.unknownNames,
     ...listUnread(connection),
     whyUnchecked(unread, facts.config) ?? [],
   ]
-  return remarks.flat().map((message) => ({ ...note(message), name: view.key, is: 'service', line: message }))
+  return remarks.flat().map((message) => ({ ...note(message), name: service.key, is: 'service', line: message }))
 }
 
-/** An advertisement that is meant for the Service may have a wrong name or selector. */
-function whyNotAdvertised(view: ServiceView, connection: ClusterConnection, decided: Decided): readonly string[] {
-  const { no: refusal, advertisements } = computedPart(view.key, connection, decided, '')
-  if (refusal?.why !== 'NoMatchingAdvertisement' || bgpPart(view, connection, decided)?.no === null) return []
+/** Gives hints if no advertisement matches the Service: one that is meant for it may have a wrong pool name or selector. */
+function whyNotAdvertised(service: ServiceView, connection: ClusterConnection, decided: Decided): readonly string[] {
+  const { no: refusal, advertisements } = computedPart(service.key, connection, decided, '')
+  if (refusal?.why !== 'NoMatchingAdvertisement' || bgpPart(service, connection, decided)?.no === null) return []
   if (hasOtherAnnouncer(connection)) return ['there is no speaker and no advertisement, so another program must announce it']
-  const pool = poolOfAll(view, decided.config?.pools ?? [])?.name
-  const others = (decided.config?.l2Advertisements ?? []).filter(
+  const pool = poolOfAll(service, decided.config?.pools ?? [])?.name
+  const notSelecting = (decided.config?.l2Advertisements ?? []).filter(
     ({ name, pools }) => pools.has(pool ?? '') && !advertisements.includes(name),
   )
   return [
-    ...others.map(
+    ...notSelecting.map(
       ({ name }) => `L2Advertisement/${name} covers the pool, but its spec.serviceSelectors do not match the Service`,
     ),
     ...decided.warnings
@@ -54,19 +54,21 @@ function whyNotAdvertised(view: ServiceView, connection: ClusterConnection, deci
   ]
 }
 
-/** Without this note the remedies are misleading: they would add the address to a pool. */
-function addressesOfNodes({ ips }: ServiceView, { nodes }: ClusterFacts, { index: { pools } }: Decided): readonly string[] {
+/** Points out external IPs that belong to a node. Without this note, the usual fix would make the user add them to a pool. */
+function describeNodeIps({ ips }: ServiceView, { nodes }: ClusterFacts, { index: { pools } }: Decided): readonly string[] {
   if (pools === undefined) return []
   return ips.flatMap((ip) => {
-    const home = nodeOf(ip, nodes)
-    if (home === undefined || pools.find(ip) !== undefined) return []
+    const node = nodeOf(ip, nodes)
+    if (node === undefined || pools.find(ip) !== undefined) return []
     return [
-      `${ip} belongs to node ${home.name}: another load balancer has written it, such as ServiceLB of K3s. Stop that program, and do not add the address to a pool`,
+      `${ip} belongs to node ${node.name}: another load balancer has written it, such as ServiceLB of K3s. Stop that program, and do not add the address to a pool`,
     ]
   })
 }
 
-/** A reservation takes no address away, so a Service that had one before it was bound keeps that. */
+/**
+ * Names the reservations that are bound to the Service, but unused. A Service that had an IP before the binding keeps that IP.
+ */
 function nameUnusedReservations({ key, namespace, ips, request }: ServiceView, { index }: Decided): readonly string[] {
   const { reserved } = index.constraints
   const bound = reserved.boundTo(key).length > 0 ? reserved.boundTo(key) : reserved.boundTo(namespace)
@@ -80,7 +82,7 @@ function nameUnusedReservations({ key, namespace, ips, request }: ServiceView, {
   )
 }
 
-function closedByNetBox({ ips }: ServiceView, { index }: Decided): readonly string[] {
+function describeIpsClosedByNetBox({ ips }: ServiceView, { index }: Decided): readonly string[] {
   return ips.flatMap((ip) => {
     const why = whyNetBoxClosed(index.constraints.reserved.of(ip), spanOf(ip))
     return why === undefined ? [] : `the Service keeps ${ip}, but would not get it again. It is unavailable in NetBox: ${why}`

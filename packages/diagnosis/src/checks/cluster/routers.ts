@@ -1,4 +1,7 @@
-/** The routers that answer a node, but not its requests from the IP of a Service. Only the owner's speaker knows that. */
+/**
+ * Finds the IPs that a router seems to filter: it answers ARP or NDP requests from the node's own IP, but not those from the
+ * Service's IP. The speaker that owns the IP tests and reports this.
+ */
 import { ROUTER_REMEDY } from '@clarion/core'
 import type { Evidence } from '../../evidence/evidence.ts'
 import { type Finding, problem } from '../finding.ts'

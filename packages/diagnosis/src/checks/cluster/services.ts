@@ -20,17 +20,20 @@ import { nameNodes } from '../../words/name-nodes.ts'
 import { type Finding, note, ok, problem, skipped, warning } from '../finding.ts'
 import { HAND_OVER, listFrozenRoutes, NO_SESSION } from './frr-k8s.ts'
 
-/** An election costs a hash for each node, so further Services wait for the reason that their speakers write. */
+/**
+ * The election is recomputed for at most this many unannounced Services, because it costs a hash for each node. Further Services
+ * get the reason that their speakers or the controller have written.
+ */
 const MAX_ELECTIONS = 100
-/** A Service in a folder without a creationTimestamp gets one in 1970. */
-const EARLIEST_CREATION = Date.UTC(2000)
-const UNREPORTED = {
+/** An earlier creation time is a placeholder: a Service that is read from a manifest without a creationTimestamp gets 1970. */
+const EARLIEST_REAL_CREATION_MS = Date.UTC(2000)
+const NO_SPEAKER_REPORTS = {
   why: 'NoSpeakerAnnounces',
   message: 'no speaker reports that it announces the IP',
   remedy: 'run clarion explain for the Service, which shows why each node does not',
 }
-/** MetalLB's speakers report no BGP sessions, and those of 0.13 report no IPs either. */
-const ONLY_UNREPORTED = [UNREPORTED.why, 'NoSessionReported']
+/** These reasons prove no outage while MetalLB's speakers run: they report no BGP sessions, and those of 0.13 no IPs either. */
+const REASONS_OF_MISSING_REPORTS = [NO_SPEAKER_REPORTS.why, 'NoSessionReported']
 const PERHAPS_BY_METALLB = warning(
   'no speaker reports its IP, but one of the former load balancer may announce it without a report',
   'test it from a client, and finish the migration',
@@ -43,37 +46,40 @@ const NO_ENDPOINTS = { why: 'NoEndpoints', ...unansweredBecause('NoEndpoints') }
 const isFromPool = ({ allocatedFromPool, deprecatedAnnotations }: ServiceView): boolean =>
   allocatedFromPool !== undefined || deprecatedAnnotations.includes('metallb.universe.tf/ip-allocated-from-pool')
 
+/** Finds the Services with an IP and ready pods that no node announces. During a migration, another program may still do so. */
 export function findUnannounced(evidence: Evidence): readonly Finding[] {
   const context = { connection: evidence.connection, config: evidence.allocation.config }
   const hasMetalLB = evidence.connection.facts.speakers.values().some(({ isMetalLB, state }) => isMetalLB && state === 'ready')
   const frozenRoutes = listFrozenRoutes(evidence)
   const isFrozen = (ip: Ip) => frozenRoutes.some((route) => cidrContains(route, ip))
-  return listUnannounced(evidence).map((view, i) => {
-    const reason = describeUnannounced(whyUnanswered(view, i < MAX_ELECTIONS, evidence), view, context)
+  return listUnannounced(evidence).map((service, i) => {
+    const reason = describeUnannounced(whyUnanswered(service, i < MAX_ELECTIONS, evidence), service, context)
     // An IP that came from a pool is not another load balancer's: its pool was deleted, as by a prune during a migration.
-    if (awaitsFirstPool(evidence.connection.facts) && !isFromPool(view))
-      return { ...BEFORE_FIRST_POOL, name: view.key, is: 'service' }
-    if (hasMetalLB && ONLY_UNREPORTED.includes(reason.why)) return { ...PERHAPS_BY_METALLB, name: view.key, is: 'service' }
-    if (NO_SESSION.includes(reason.why) && view.ips.every(isFrozen))
-      return { ...BY_FROZEN_ROUTES, name: view.key, is: 'service', why: reason.why }
-    return { level: 'problem', name: view.key, is: 'service', state: 'not announced', ...reason }
+    if (awaitsFirstPool(evidence.connection.facts) && !isFromPool(service))
+      return { ...BEFORE_FIRST_POOL, name: service.key, is: 'service' }
+    if (hasMetalLB && REASONS_OF_MISSING_REPORTS.includes(reason.why))
+      return { ...PERHAPS_BY_METALLB, name: service.key, is: 'service' }
+    if (NO_SESSION.includes(reason.why) && service.ips.every(isFrozen))
+      return { ...BY_FROZEN_ROUTES, name: service.key, is: 'service', why: reason.why }
+    return { level: 'problem', name: service.key, is: 'service', state: 'not announced', ...reason }
   })
 }
 
+/** Finds the announced dual-stack Services of which one IP serves no client. */
 export const findUnservedIps = ({ services, connection }: Evidence): readonly Finding[] =>
-  services.announced.flatMap((view) =>
-    findUnserved(view, connection).map(({ address: _, ...reason }): Finding => {
-      return { level: 'problem', name: view.key, is: 'service', state: 'one IP is down', ...reason }
+  services.announced.flatMap((service) =>
+    findUnserved(service, connection).map(({ address: _, ...reason }): Finding => {
+      return { level: 'problem', name: service.key, is: 'service', state: 'one IP is down', ...reason }
     }),
   )
 
-/** A workload that was not read yet is as unknown as one that may not be read. */
+/** Rates each Service without a ready pod by the state of its workload. A workload that was not read yet counts as unreadable. */
 function evaluateIdle({ connection, allocation, services, workloads }: Evidence): readonly Finding[] {
   const levels = { missing: 'problem', 'not ready': 'problem', unreadable: 'warning', 'scaled to zero': 'note' } as const
-  return services.idle.map((view) => {
-    const workload: Workload | undefined = workloads.has(view.key) ? workloads.get(view.key) : { is: 'unreadable' }
-    const reason = describeUnannounced(NO_ENDPOINTS, view, { connection, config: allocation.config, workload })
-    return { level: levels[workload?.is ?? 'missing'], name: view.key, is: 'service', state: 'no ready pod', ...reason }
+  return services.idle.map((service) => {
+    const workload: Workload | undefined = workloads.has(service.key) ? workloads.get(service.key) : { is: 'unreadable' }
+    const reason = describeUnannounced(NO_ENDPOINTS, service, { connection, config: allocation.config, workload })
+    return { level: levels[workload?.is ?? 'missing'], name: service.key, is: 'service', state: 'no ready pod', ...reason }
   })
 }
 
@@ -89,9 +95,10 @@ export const findScaledToZero = (evidence: Evidence): readonly Finding[] =>
       likeness: 'all',
     }))
 
+/** Finds the Services that list an IP of a pool in spec.externalIPs, which does not request it. */
 export function findExternalIps({ connection, allocation }: Evidence): readonly Finding[] {
-  const found = hasOtherAnnouncer(connection) ? [] : [...findIdleExternalIps(connection.facts, allocation.config)]
-  return found.map(([name, words]) => ({ level: 'problem', name, is: 'service', state: 'IP not requested', ...words }))
+  const unrequested = hasOtherAnnouncer(connection) ? [] : [...findIdleExternalIps(connection.facts, allocation.config)]
+  return unrequested.map(([name, words]) => ({ level: 'problem', name, is: 'service', state: 'IP not requested', ...words }))
 }
 
 /**
@@ -107,10 +114,11 @@ export function findIgnoredRequests({ allocation }: Evidence): readonly Finding[
   )
 }
 
+/** Finds the Services that have no IP. */
 export function findWaiting({ connection, allocation, services }: Evidence): readonly Finding[] {
   const unwritten = { message: whyNotYet(connection), remedy: 'if this lasts, read the log of the controller' }
   return (allocation.isBlind ? [] : services.waiting).map(({ key, created }) => {
-    const since = created > EARLIEST_CREATION ? new Date(created).toISOString() : null
+    const since = created > EARLIEST_REAL_CREATION_MS ? new Date(created).toISOString() : null
     return {
       level: 'problem',
       name: key,
@@ -122,7 +130,10 @@ export function findWaiting({ connection, allocation, services }: Evidence): rea
   })
 }
 
-/** Such a Service keeps its address for now. With a refused configuration the rules refuse every Service. */
+/**
+ * Finds the Services that keep an IP for now, although their request is refused. It reports none while the configuration is
+ * invalid, because the rules then refuse every Service.
+ */
 export function findRefused({ connection, allocation: { isBlind, config, services, refusals } }: Evidence): readonly Finding[] {
   return (isBlind || config === undefined || awaitsFirstPool(connection.facts) ? [] : services).flatMap(({ key, ips }) => {
     const reason = ips.length > 0 ? refusals.get(key) : undefined
@@ -131,7 +142,7 @@ export function findRefused({ connection, allocation: { isBlind, config, service
   })
 }
 
-/** A load balancer that was removed leaves its finalizers behind. */
+/** Finds the Services whose deletion waits for a finalizer. A load balancer that was removed leaves its finalizers behind. */
 export function findUndeleted({ allocation }: Evidence): readonly Finding[] {
   return allocation.services.flatMap(({ key, namespace, name, awaitedFinalizers: [finalizer] = [] }) => {
     if (finalizer === undefined) return []
@@ -142,28 +153,32 @@ export function findUndeleted({ allocation }: Evidence): readonly Finding[] {
   })
 }
 
-/** The rules give an address that the status does not show. */
+/** Explains why a Service has no IP in its status, although the controller's rules would give it one. */
 export function whyNotYet({ lease }: ClusterConnection): string {
-  const given = 'an IP is free for it'
-  if (lease === undefined) return `${given}, but no controller has written it yet. Is one running?` // a folder, or an account with few rights
-  if (lease === 'absent') return `${given}, but no controller has led here yet. Is one running?`
-  if (lease?.holder === '') return `${given}, but no controller leads. Is one running?`
-  return `${given}, but the controller has not written it yet`
+  const ipIsFree = 'an IP is free for it'
+  if (lease === undefined) return `${ipIsFree}, but no controller has written it yet. Is one running?` // a folder, or an account with few rights
+  if (lease === 'absent') return `${ipIsFree}, but no controller has led here yet. Is one running?`
+  if (lease?.holder === '') return `${ipIsFree}, but no controller leads. Is one running?`
+  return `${ipIsFree}, but the controller has not written it yet`
 }
 
-/** A Service of another class may have no load balancer at all. Our condition shows that another Clarion cares for it. */
+/**
+ * Finds the Services of another loadBalancerClass that have no IP, or one from our pools. No load balancer may handle them at
+ * all. A Service with Clarion's condition is left out, because another installation of Clarion handles it.
+ */
 export function findOtherClass({ connection: { facts, client, settings }, allocation }: Evidence): readonly Finding[] {
   const { lbClass } = settings
-  const isForeign = (view: ServiceView) => view.isLoadBalancer && !isOurs(view, lbClass) && view.assignedCondition === undefined
+  const isForeign = (service: ServiceView) =>
+    service.isLoadBalancer && !isOurs(service, lbClass) && service.assignedCondition === undefined
   const isInPool = (ip: Ip) => allocation.config?.pools.some(({ cidrs }) => cidrs.some((cidr) => cidrContains(cidr, ip)))
-  const wanted = lbClass === undefined ? 'without spec.loadBalancerClass' : `with spec.loadBalancerClass: ${lbClass}`
+  const withOurClass = lbClass === undefined ? 'without spec.loadBalancerClass' : `with spec.loadBalancerClass: ${lbClass}`
   const pending = problem(
     'Clarion ignores it because of its class, and no other load balancer has given it an IP',
-    `recreate the Service ${wanted}, or start the load balancer of its class`,
+    `recreate the Service ${withOurClass}, or start the load balancer of its class`,
   )
   const overlapping = warning(
     'Clarion does not announce it because of its class, and may give its IP to another Service',
-    `if another load balancer announces the IP, take that IP out of the pool. Otherwise recreate the Service ${wanted}`,
+    `if another load balancer announces the IP, take that IP out of the pool. Otherwise recreate the Service ${withOurClass}`,
   )
   const foreign = client === undefined ? [] : [...facts.services.values()].filter(isForeign)
   return foreign.flatMap(({ key, ips, hasHostname }) => {
@@ -173,14 +188,19 @@ export function findOtherClass({ connection: { facts, client, settings }, alloca
   })
 }
 
-/** A speaker's word comes first. The condition comes after the rules, because it is old while no controller leads. */
-function whyUnanswered(view: ServiceView, mayCompute: boolean, { connection, allocation }: Evidence): Reason {
-  const reported = readUnanswered(statusesOf(view.key, connection.facts).find(({ unanswered }) => unanswered)?.unanswered ?? '')
+/**
+ * Returns why a Service is not announced. It prefers the reason in a ServiceL2Status, and then recomputes the speakers' rules.
+ * The Service's condition is the last resort, because it is stale while no controller leads.
+ */
+function whyUnanswered(service: ServiceView, mayCompute: boolean, { connection, allocation }: Evidence): Reason {
+  const reported = readUnanswered(
+    statusesOf(service.key, connection.facts).find(({ unanswered }) => unanswered)?.unanswered ?? '',
+  )
   if (reported !== undefined) return reported
-  if (!mayCompute || allocation.isBlind) return readUnanswered(view.announcedCondition?.message ?? '') ?? UNREPORTED
-  const announcement = computedPart(view.key, connection, allocation, '')
-  const bgp = bgpPart(view, connection, allocation)
-  return (usesLayer2({ bgp, announcement }) ? announcement.no : bgp?.no) ?? UNREPORTED
+  if (!mayCompute || allocation.isBlind) return readUnanswered(service.announcedCondition?.message ?? '') ?? NO_SPEAKER_REPORTS
+  const announcement = computedPart(service.key, connection, allocation, '')
+  const bgp = bgpPart(service, connection, allocation)
+  return (usesLayer2({ bgp, announcement }) ? announcement.no : bgp?.no) ?? NO_SPEAKER_REPORTS
 }
 
 export function findSeveralOwners({ speakers }: Evidence): readonly Finding[] {
@@ -191,6 +211,7 @@ export function findSeveralOwners({ speakers }: Evidence): readonly Finding[] {
   })
 }
 
+/** Finds the IPs for which another machine on the LAN answers too. */
 export function findConflicts({ speakers, connection, neighbours }: Evidence): readonly Finding[] {
   const conflicts = new Map<string, Finding>()
   for (const owner of speakers.owners) {

@@ -11,11 +11,13 @@ import { type Finding, ok, skipped, warning } from '../finding.ts'
 import { findWantedNodes } from '../settings/neighbours.ts'
 import { describeStop, describeUnjoined, describeUnready } from './pod-words.ts'
 
-/** A new pod is ready well within this time, so an update is no trouble. */
+/** A speaker's pod may be unready for this long before it is reported, so that a rolling update raises no alarm. */
 const STARTS_WITHIN_MS = 30_000
-const OTHER_KEY = 'OtherGossipKey: '
+/** A speaker's reason for not being ready begins with this text if a peer has another gossip key. The peer's IP follows. */
+const OTHER_KEY_PREFIX = 'OtherGossipKey: '
 
 interface NodeFault extends Omit<Finding, 'level'> {
+  /** The row of table.ts that reports the fault. */
   readonly kind: 'gossip-key' | 'speaker' | 'lost' | 'link'
 }
 
@@ -24,61 +26,65 @@ export const findNodeFaults =
   (evidence: Evidence): readonly Finding[] =>
     evaluateNodes(evidence).flatMap(({ kind, ...fault }) => (kind === wanted ? { level: 'problem', ...fault } : []))
 
-/** Each node has one fault at most: the one that explains its others. */
+/** Finds the faults of all nodes. A fault of the machine, such as a lost link, hides those of its speaker, which it explains. */
 export function evaluateNodes(evidence: Evidence): readonly NodeFault[] {
   const pods = Map.groupBy(evidence.connection.facts.speakers.values(), ({ node }) => node)
-  const ofNodes = evidence.speakers.nodes.flatMap((node): readonly NodeFault[] => {
+  const nodeFaults = evidence.speakers.nodes.flatMap((node): readonly NodeFault[] => {
     const pod = pods.get(node.name)?.find(({ state }) => state !== 'terminating')
     const words = evaluateMachine(node, pod, evidence) ?? evaluateSpeaker(node, pod, evidence)
     return words === undefined ? [] : [{ ...words, name: node.name, is: 'node' }]
   })
-  return [...findOtherKeys(evidence), ...findMissingPods(evidence), ...ofNodes]
+  return [...findOtherKeys(evidence), ...findMissingPods(evidence), ...nodeFaults]
 }
 
+/** Finds a lost node, a stopped container or a lost link. `version` is null if the node's speaker has not answered. */
 function evaluateMachine(
   { name, lost, links, version }: NodeReport,
   pod: SpeakerPodView | undefined,
   { connection }: Evidence,
 ): NodeFault | undefined {
-  const gone = { kind: 'lost', state: 'lost', since: lost?.since ?? null } as const
-  if (lost !== null && isCut(links))
-    return { ...gone, message: 'none of its interfaces has a carrier', remedy: standingRemedy('LinksCut') }
+  const lostNode = { kind: 'lost', state: 'lost', since: lost?.since ?? null } as const
+  if (lost !== null && hasLostAllLinks(links))
+    return { ...lostNode, message: 'none of its interfaces has a carrier', remedy: standingRemedy('LinksCut') }
   if (version === null && connection.facts.nodes.get(name)?.notReady)
     return {
-      ...gone,
+      ...lostNode,
       message: 'Kubernetes reports the node as not ready',
       remedy: 'check the node: its power, network and kubelet',
     }
   if (version === null && pod?.stoppedBy !== undefined)
     return { kind: 'speaker', state: 'speaker down', ...describeStop('speaker', pod.stoppedBy, connection.settings) }
-  if (lost !== null) return { ...gone, message: 'the other nodes do not hear its speaker', remedy: standingRemedy('NoSpeaker') }
-  return lacksNeededLink(links) ? { kind: 'link', ...describeDarkLinks(links) } : undefined
+  if (lost !== null)
+    return { ...lostNode, message: 'the other nodes do not hear its speaker', remedy: standingRemedy('NoSpeaker') }
+  return lacksNeededLink(links) ? { kind: 'link', ...describeLinksWithoutCarrier(links) } : undefined
 }
 
-const isCut = (links: NodeReport['links']): boolean => listDarkLinks(links).length > 0 && !links.some(({ carrier }) => carrier)
-const lacksNeededLink = (links: NodeReport['links']): boolean => isCut(links) || links.some(({ isNeeded }) => isNeeded)
+const hasLostAllLinks = (links: NodeReport['links']): boolean =>
+  listLinksWithoutCarrier(links).length > 0 && !links.some(({ carrier }) => carrier)
+const lacksNeededLink = (links: NodeReport['links']): boolean => hasLostAllLinks(links) || links.some(({ isNeeded }) => isNeeded)
 
-const listDarkLinks = (links: NodeReport['links']): readonly string[] =>
+const listLinksWithoutCarrier = (links: NodeReport['links']): readonly string[] =>
   links.flatMap(({ name, carrier }) => (carrier === false ? name : []))
 
-function describeDarkLinks(links: NodeReport['links']): Omit<Finding, 'level'> {
+function describeLinksWithoutCarrier(links: NodeReport['links']): Omit<Finding, 'level'> {
   const remedy = `${standingRemedy('LinksCut')}, or exclude an unused interface in the ConfigMap metallb-excludel2`
-  return { state: 'link down', message: `there is no carrier on ${listDarkLinks(links).join(', ')}`, remedy }
+  return { state: 'link down', message: `there is no carrier on ${listLinksWithoutCarrier(links).join(', ')}`, remedy }
 }
 
-/** A link without a carrier may be a spare NIC if no IP needs it. So it explains no other fault of its node, and hides none. */
+/** Finds the links without a carrier that no IP needs. They may be spare NICs, so they do not hide other faults of their node. */
 export const findFurtherLinks = ({ speakers }: Evidence): readonly Finding[] =>
   speakers.nodes
-    .filter(({ lost, links }) => lost === null && listDarkLinks(links).length > 0 && !lacksNeededLink(links))
-    .map(({ name, links }) => ({ level: 'problem', name, is: 'node', ...describeDarkLinks(links) }))
+    .filter(({ lost, links }) => lost === null && listLinksWithoutCarrier(links).length > 0 && !lacksNeededLink(links))
+    .map(({ name, links }) => ({ level: 'problem', name, is: 'node', ...describeLinksWithoutCarrier(links) }))
 
+/** Explains why a speaker is not ready. A mismatch of gossip keys is left to `findOtherKeys`, which compares all nodes. */
 function evaluateSpeaker(
-  { name, missing: all, version }: NodeReport,
+  { name, missing: allReasons, version }: NodeReport,
   pod: SpeakerPodView | undefined,
   { connection, now }: Evidence,
 ): NodeFault | undefined {
   const state = 'speaker not ready'
-  const missing = all.filter((word) => !word.startsWith(OTHER_KEY))
+  const missing = allReasons.filter((word) => !word.startsWith(OTHER_KEY_PREFIX))
   const isStarting = version === null ? pod?.state === 'starting' : missing.includes('NotSynced')
   if (isStarting && connection.facts.nodesWithoutGossipSecret?.has(name)) {
     const message = 'it waits for the Secret with the gossip key, which the controller creates'
@@ -88,9 +94,10 @@ function evaluateSpeaker(
   if (missing.join() === 'NotJoined') return { kind: 'speaker', state, ...describeUnjoined(pod?.gossipPort ?? GOSSIP_PORT) }
   if (missing.length > 0) return { kind: 'speaker', state, ...describeUnready(missing) }
   const isOverdue = pod?.state === 'starting' && now - (pod.unreadySince ?? 0) > STARTS_WITHIN_MS
-  if (!isOverdue || all.length > 0) return undefined
+  if (!isOverdue || allReasons.length > 0) return undefined
   const readLog = `read its log: kubectl logs -n ${connection.namespace} -l app.kubernetes.io/component=speaker`
   if (version === null) return { kind: 'speaker', state, message: 'its pod is not ready', remedy: readLog }
+  // The speaker calls itself ready, so the kubelet's probes do not reach it. The fix is that of a failed liveness probe.
   const { remedy } = describeStop('speaker', 'Completed', connection.settings)
   return { kind: 'speaker', state, message: 'the speaker works, but its pod is not ready', remedy }
 }
@@ -99,10 +106,10 @@ const nodeAt = (address: string, { facts }: Evidence['connection']): string =>
   facts.speakers.values().find(({ ip }) => ip === address)?.node ?? address
 
 function findOtherKeys({ speakers, connection }: Evidence): readonly NodeFault[] {
-  const apart = speakers.nodes.flatMap(({ name, missing }) =>
+  const separatedPairs = speakers.nodes.flatMap(({ name, missing }) =>
     missing
-      .filter((word) => word.startsWith(OTHER_KEY))
-      .map((word) => [name, nodeAt(word.slice(OTHER_KEY.length), connection)] as const),
+      .filter((word) => word.startsWith(OTHER_KEY_PREFIX))
+      .map((word) => [name, nodeAt(word.slice(OTHER_KEY_PREFIX.length), connection)] as const),
   )
   const other = {
     state: 'other gossip key',
@@ -110,10 +117,13 @@ function findOtherKeys({ speakers, connection }: Evidence): readonly NodeFault[]
     message: 'other speakers cannot read its gossip',
     remedy: 'restart its speaker, and check that it mounts the same Secret as the others',
   }
-  return findOutsiders(apart).map((name) => ({ kind: 'gossip-key', name, ...other }))
+  return findOutsiders(separatedPairs).map((name) => ({ kind: 'gossip-key', name, ...other }))
 }
 
-/** Speakers read the key when they start. If the others restart before one with a former key, it is left alone. */
+/**
+ * Finds the speakers that know only a former gossip key. Speakers read the key when they start, so such a speaker would be cut
+ * off from gossip if the others restarted first.
+ */
 export function findFormerKeys({ states, connection }: Evidence): readonly Finding[] {
   const words = {
     ...warning('its speaker knows no newer key', 'restart it before any other speaker'),
@@ -123,7 +133,10 @@ export function findFormerKeys({ states, connection }: Evidence): readonly Findi
   return Array.from(addresses, (address) => ({ ...words, name: nodeAt(address, connection) }))
 }
 
-/** Takes pairs of nodes that cannot talk, and returns the nodes that are in the most pairs. Both sides of a pair blame the other. */
+/**
+ * Takes pairs of nodes that cannot talk, and returns the nodes that are in the most pairs. Each side of a pair blames the other,
+ * so only the count shows which one is cut off.
+ */
 export function findOutsiders(pairs: readonly (readonly [string, string])[]): readonly string[] {
   const distinct = new Map(pairs.map((pair) => [pair.toSorted().join(), pair]))
   const counts = Map.groupBy([...distinct.values()].flat(), (node) => node)
@@ -131,7 +144,10 @@ export function findOutsiders(pairs: readonly (readonly [string, string])[]): re
   return [...counts].flatMap(([node, { length }]) => (length === max ? node : [])).sort()
 }
 
-/** An operator keeps speakers off a node on purpose, so a pod is missing only where the DaemonSet wants one, or if none runs at all. */
+/**
+ * Finds the nodes that lack a speaker. An operator may keep speakers off a node on purpose, so a pod counts as missing only where
+ * the DaemonSet wants one, or if none runs at all.
+ */
 function findMissingPods({ connection, neighbours }: Evidence): readonly NodeFault[] {
   const wantedNodes = isUnread(neighbours) ? undefined : findWantedNodes(connection, neighbours)
   const { facts, namespace } = connection
@@ -153,9 +169,9 @@ function findMissingPods({ connection, neighbours }: Evidence): readonly NodeFau
 }
 
 export function findLoneSpeaker({ connection }: Evidence): readonly Finding[] {
-  const without = connection.facts.speakers.size === 1 ? listNodesWithoutSpeaker(connection) : []
+  const speakerless = connection.facts.speakers.size === 1 ? listNodesWithoutSpeaker(connection) : []
   const message = 'only one node has a speaker, so no other can take over its IPs'
-  return without.length === 0 ? [] : [warning(message, `if ${nameSome(without)} should take over, ${RUN_SPEAKER}`)]
+  return speakerless.length === 0 ? [] : [warning(message, `if ${nameSome(speakerless)} should take over, ${RUN_SPEAKER}`)]
 }
 
 function listNodesWithoutSpeaker(connection: Evidence['connection']): readonly string[] {
@@ -170,21 +186,22 @@ export function describeSpeakers({ connection, speakers, neighbours }: Evidence)
   if (hasOtherAnnouncer(connection))
     return [ok('there is no speaker and no advertisement, so another program must announce the addresses')]
   const { unread } = connection
-  const without = listNodesWithoutSpeaker(connection)
+  const speakerless = listNodesWithoutSpeaker(connection)
   const others =
-    without.length === 0 ? '' : `. None runs on ${nameSome(without)}: see speaker.tolerations and speaker.nodeSelector`
+    speakerless.length === 0 ? '' : `. None runs on ${nameSome(speakerless)}: see speaker.tolerations and speaker.nodeSelector`
   const names = speakers.nodes.map(({ name }) => name)
   return [
     ...(unread.has('Node') || unread.has('Pod')
       ? [skipped('Nodes or pods may not be listed, so missing speakers are not found')]
       : []),
-    ...(without.length > 0 && isUnread(neighbours)
-      ? [skipped(`it cannot be read whether the DaemonSet wants a speaker on ${nameSome(without)}`)]
+    ...(speakerless.length > 0 && isUnread(neighbours)
+      ? [skipped(`it cannot be read whether the DaemonSet wants a speaker on ${nameSome(speakerless)}`)]
       : []),
     ...(names.length === 0 ? [] : [ok(`${speakers.isLive ? 'they' : 'their pods'} run on ${nameSome(names)}${others}`)]),
   ]
 }
 
+/** Reports the speakers that were not queried or did not answer, as skipped checks. */
 export function listUnasked({ connection, states, silent }: Evidence): readonly Finding[] {
   const [asked, reachable] = [states.length + silent.length, connection.speakers().length]
   return [...(asked < reachable ? [`only ${asked} of ${reachable} speakers were asked`] : []), ...silenceNotes(silent)].map(

@@ -12,7 +12,7 @@ export function describeMachine({ machine }: Evidence): readonly Finding[] {
   return machine.here ? [] : [skipped('no speaker runs on this machine: the findings below are about this machine alone')]
 }
 
-/** The settings and routes of a laptop say nothing about the cluster. */
+/** Turns problems into skipped checks if this machine is not a node: a laptop's settings say nothing about the cluster. */
 export const excuseOutsideCluster = (findings: readonly Finding[], { isElsewhere }: Machine): readonly Finding[] =>
   findings.map((finding) =>
     isElsewhere && isProblem(finding)
@@ -23,7 +23,7 @@ export const excuseOutsideCluster = (findings: readonly Finding[], { isElsewhere
 /** In ipvs mode every node has every address on kube-ipvs0, and its kernel answers ARP for it unless a setting prevents that. */
 export function checkStrictArp({ read }: Pick<Machine, 'read'>): Finding {
   if (read('/sys/class/net/kube-ipvs0/ifindex') === undefined) return ok('kube-proxy does not run ipvs here')
-  const [ignore, announce] = ['arp_ignore', 'arp_announce'].map((name) => number(read(`${CONF}/all/${name}`)))
+  const [ignore, announce] = ['arp_ignore', 'arp_announce'].map((name) => parseCount(read(`${CONF}/all/${name}`)))
   if (ignore === undefined || announce === undefined) return skipped(`${CONF}/all cannot be read`)
   const remedy = 'set strictARP: true in the ConfigMap kube-proxy (mode ipvs), and restart kube-proxy'
   if (ignore < 1 || announce < 2) {
@@ -35,15 +35,15 @@ export function checkStrictArp({ read }: Pick<Machine, 'read'>): Finding {
   return ok('kube-proxy runs ipvs, and the kernel does not answer ARP for Services')
 }
 
-/** sysctl(8): a dot in a name of a link is written as a slash. */
+/** Returns the sysctl name of an interface's setting. A dot in the interface's name is written as a slash (sysctl(8)). */
 export function settingOf(family: 'ipv4' | 'ipv6', link: string, setting: string): string {
   return `net.${family}.conf.${link.replaceAll('.', '/')}.${setting}`
 }
 
-/** cgroup v2, cpu.stat: this process shares its group with the speaker when it runs in the speaker's container. */
+/** Checks for CPU throttling in cpu.stat of cgroup v2. In the speaker's container, this process shares the speaker's cgroup. */
 export function checkCpu({ read }: Pick<Machine, 'read'>): Finding {
   const stat = read('/sys/fs/cgroup/cpu.stat')
-  const throttled = number(/^nr_throttled (\d+)$/m.exec(stat ?? '')?.[1])
+  const throttled = parseCount(/^nr_throttled (\d+)$/m.exec(stat ?? '')?.[1])
   if (throttled === undefined)
     return skipped('this control group has no CPU statistics; run clarion doctor in the speaker’s container')
   const remedy = 'remove the CPU limit of this container: a throttled speaker answers late'
@@ -52,37 +52,38 @@ export function checkCpu({ read }: Pick<Machine, 'read'>): Finding {
     : problem(`this control group was throttled ${throttled} times`, remedy)
 }
 
-function number(text: string | undefined): number | undefined {
+function parseCount(text: string | undefined): number | undefined {
   return text === undefined || !/^\d+\s*$/.test(text) ? undefined : Number(text)
 }
 
-export function checkPacketSocket({ packetFault: refused }: Machine): Finding {
-  if (refused === undefined) return ok('packet sockets can be opened')
-  if (refused.errno === 'EPERM')
+export function checkPacketSocket({ packetFault: fault }: Machine): Finding {
+  if (fault === undefined) return ok('packet sockets can be opened')
+  if (fault.errno === 'EPERM')
     return skipped('packet sockets need CAP_NET_RAW, which this process does not have; a speaker has it')
-  if (refused.errno !== 'EAFNOSUPPORT') return skipped(refused.message)
+  if (fault.errno !== 'EAFNOSUPPORT') return skipped(fault.message)
   const remedy = 'run modprobe af_packet, or use a kernel with CONFIG_PACKET, or allow socket(AF_PACKET) in the seccomp profile'
   return problem('the kernel has no packet sockets, which a speaker needs to answer ARP (EAFNOSUPPORT)', remedy)
 }
 
-export function checkNetlink({ netlinkFault: refused }: Machine): Finding {
-  if (refused === undefined) return ok('interfaces can be listed and watched')
-  if (refused.errno === undefined) return skipped(refused.message)
+export function checkNetlink({ netlinkFault: fault }: Machine): Finding {
+  if (fault === undefined) return ok('interfaces can be listed and watched')
+  if (fault.errno === undefined) return skipped(fault.message)
   const remedy =
     'allow socket(AF_NETLINK) in the seccomp profile or the sandbox of this container: a speaker finds its interfaces with it'
-  return problem(refused.message, remedy)
+  return problem(fault.message, remedy)
 }
 
-/** It matters if a Service has an IPv6 address. */
+/** Checks that IPv6 is enabled. Disabled IPv6 is a problem only if a Service has an IPv6 address. */
 export function checkIpv6({ read, links }: Machine, { allocation }: Evidence): readonly Finding[] {
   const isNeeded = allocation.services.some(({ ips }) => ips.some((ip) => familyOf(ip) === 'ipv6'))
   const off = (message: string, remedy: string) =>
     isNeeded ? problem(`Services have IPv6 addresses, and ${message}`, remedy) : ok(`${message}; no Service has such an address`)
   if (read('/proc/net/if_inet6') === undefined)
     return [off('this kernel has no IPv6', 'boot without ipv6.disable=1, on a kernel with CONFIG_IPV6')]
-  const dark = links?.counting.map(({ name }) => name).filter((link) => isOff(read, link)) ?? []
-  if (dark.length === 0) return [ok('IPv6 is on')]
-  return dark.map((link) => off(`IPv6 is off on ${link}`, `sysctl ${settingOf('ipv6', link, 'disable_ipv6=0')}`))
+  const linksWithoutIpv6 = links?.counting.map(({ name }) => name).filter((link) => isIpv6Disabled(read, link)) ?? []
+  if (linksWithoutIpv6.length === 0) return [ok('IPv6 is on')]
+  return linksWithoutIpv6.map((link) => off(`IPv6 is off on ${link}`, `sysctl ${settingOf('ipv6', link, 'disable_ipv6=0')}`))
 }
 
-const isOff = (read: ReadText, link: string): boolean => read(`/proc/sys/net/ipv6/conf/${link}/disable_ipv6`)?.trim() === '1'
+const isIpv6Disabled = (read: ReadText, link: string): boolean =>
+  read(`/proc/sys/net/ipv6/conf/${link}/disable_ipv6`)?.trim() === '1'

@@ -1,3 +1,4 @@
+/** Evaluates the replies to the ARP requests that this machine has sent for the Services' IPs (evidence/ask-lan.ts). */
 import type { SpeakerState } from '@clarion/core'
 import type { Ip } from '@clarion/inet'
 import { ifRead, isUnread } from '../../cluster/reading.ts'
@@ -8,23 +9,26 @@ import { listOwnLinks, type Machine, ON_A_NODE } from '../../evidence/machine.ts
 import { describeConflict } from '../../reports/address-faults.ts'
 import { type Finding, isProblem, note, ok, problem, skipped } from '../finding.ts'
 
-/** Two nodes may answer on two LANs, so the answers are compared link by link. */
-export function checkArp({ arp, here, far }: Pick<Machine, 'arp' | 'here' | 'far'>, cluster: Witnesses): readonly Finding[] {
+/** Checks that only one machine answers for each IP. Two nodes may answer on two LANs, so each link is evaluated alone. */
+export function checkArp(
+  { arp, here, far }: Pick<Machine, 'arp' | 'here' | 'far'>,
+  cluster: ClusterEvidence,
+): readonly Finding[] {
   const unasked = far.length === 0 ? [] : [skipped(`no LAN of this machine has the subnet of ${nameSome(far)}. ${ON_A_NODE}`)]
   if (isUnread(arp)) return [...unasked, skipped(`ARP cannot be checked from here: ${arp.failure}`)]
   if (arp.length + far.length === 0) return [skipped('there is no IPv4 address to ask for')]
   const findings = arp.flatMap((answer) => {
-    const found = classifyAnswer(answer, here, cluster)
-    return found && isProblem(found) ? aboutAddress(answer.address, found) : (found ?? [])
+    const finding = classifyAnswer(answer, here, cluster)
+    return finding && isProblem(finding) ? aboutAddress(answer.address, finding) : (finding ?? [])
   })
   const proxies = [...new Set(arp.flatMap(({ proxies = [], link }) => proxies.map((mac) => `${mac} on ${link}`)))]
-  const ofProxies = proxies.map((proxy) =>
+  const proxyNotes = proxies.map((proxy) =>
     note(`${proxy} answers for other addresses too, so it counts as proxy ARP, not as a conflict`),
   )
-  return [...unasked, ...findings, ...ofProxies]
+  return [...unasked, ...findings, ...proxyNotes]
 }
 
-/** Silence may only mean that this machine is on another network than the address. */
+/** Finds the IPs for which no ARP reply came. That may only mean that this machine is on another network. */
 export function findSilent({ arp, here }: Pick<Machine, 'arp' | 'here'>): readonly Finding[] {
   return [...Map.groupBy(ifRead(arp) ?? [], ({ address }) => address)].flatMap(([address, answers]) => {
     if (answers.some(({ macs }) => macs.size > 0) || listOwnLinks(here, address).length > 0) return []
@@ -38,39 +42,43 @@ export function findSilent({ arp, here }: Pick<Machine, 'arp' | 'here'>): readon
 
 const aboutAddress = (name: Ip, finding: Finding): Finding => ({ ...finding, name, is: 'address', line: finding.message })
 
-type Witnesses = Pick<Evidence, 'states' | 'neighbours'>
+type ClusterEvidence = Pick<Evidence, 'states' | 'neighbours'>
 
 const LET_ARP_PASS =
   'if clarion owners names a node, and this machine is on its LAN, let ARP pass in the switch, hypervisor or Wi-Fi access point (docs/network.md)'
 
-/** Returns undefined if no machine answers. */
+/** Evaluates the replies for one IP on one link. `here` is this machine's speaker. Returns undefined if no machine answers. */
 function classifyAnswer(
   answer: ArpAnswer,
   here: SpeakerState | undefined,
-  { states: speakers, neighbours }: Witnesses,
+  { states: speakers, neighbours }: ClusterEvidence,
 ): Finding | undefined {
   const { address, link } = answer
   const [where, macs] = [`on ${link}`, [...answer.macs]]
-  const [only, ...others] = macs
-  const isOurs = here !== undefined && listOwnLinks(here, address).includes(link)
-  if (others.length > 0 || (isOurs && only !== undefined)) {
-    const answerer = (isOurs ? [here] : speakers).find((speaker) => macs.every((mac) => linkWith(mac, speaker) !== undefined))
+  const [firstMac, ...otherMacs] = macs
+  const thisNodeAnswers = here !== undefined && listOwnLinks(here, address).includes(link)
+  // Our own speaker does not reply to this machine's requests. So if it owns the IP, any reply is a second answer.
+  if (otherMacs.length > 0 || (thisNodeAnswers && firstMac !== undefined)) {
+    const answerer = (thisNodeAnswers ? [here] : speakers).find((speaker) =>
+      macs.every((mac) => findLinkByMac(mac, speaker) !== undefined),
+    )
     if (answerer !== undefined) {
-      const names = macs.map((mac) => linkWith(mac, answerer)).join(' and ')
+      const names = macs.map((mac) => findLinkByMac(mac, answerer)).join(' and ')
       return ok(
         `${address} is answered by node ${answerer.node} alone; more than one of its interfaces is on this LAN (${names})`,
       )
     }
-    const machines = macs.map((mac) => ({ mac, node: speakers.find((speaker) => linkWith(mac, speaker))?.node }))
+    const machines = macs.map((mac) => ({ mac, node: speakers.find((speaker) => findLinkByMac(mac, speaker))?.node }))
     const names = machines.map(({ mac, node }) => (node === undefined ? mac : `node ${node} (${mac})`))
-    const message = `${address} is answered by ${[...(isOurs ? ['this node'] : []), ...names].join(' and ')} ${where}`
+    const message = `${address} is answered by ${[...(thisNodeAnswers ? ['this node'] : []), ...names].join(' and ')} ${where}`
     const owner = indexAnswering(speakers).get(address)?.[0]?.owner
     const rival = machines.find(({ node }) => node === undefined) ?? machines.find(({ node }) => node !== owner)
     const remedy = rival?.node && describeConflict(address, rival, ifRead(neighbours)).remedy
     return problem(message, remedy ?? 'find the machine whose MAC is not that of a node: it has this address, or proxy ARP')
   }
-  if (isOurs) return ok(`${address} is answered by this node alone ${where}`)
-  return only === undefined ? undefined : ok(`${address} is answered by ${only} ${where}`)
+  if (thisNodeAnswers) return ok(`${address} is answered by this node alone ${where}`)
+  return firstMac === undefined ? undefined : ok(`${address} is answered by ${firstMac} ${where}`)
 }
 
-const linkWith = (mac: string, { links }: SpeakerState): string | undefined => links.items.find((link) => link.mac === mac)?.name
+const findLinkByMac = (mac: string, { links }: SpeakerState): string | undefined =>
+  links.items.find((link) => link.mac === mac)?.name

@@ -1,12 +1,17 @@
+/** Checks the two sysctls with which a node drops the packets of clients: rp_filter and forwarding. */
 import { familyOf } from '@clarion/inet'
 import { type CountingLinks, evaluateLink, findNeededFilter, type Link, type ReversePathFilter } from '@clarion/link/rules'
 import type { Machine, ReadText, Selection } from '../../evidence/machine.ts'
 import { type Finding, note, ok, problem, skipped } from '../finding.ts'
 import { CONF, settingOf } from './kernel.ts'
 
+/** The index is the value of the sysctl rp_filter. */
 const FILTERS: readonly ReversePathFilter[] = ['off', 'strict', 'loose']
 
-/** With BGP, and if no address is known, clients may come by any link. */
+/**
+ * Finds the announcing interfaces (`links.counting`) whose reverse-path filter would drop packets of clients. With BGP, or if no
+ * IP is known, clients may arrive on any of them.
+ */
 export function reversePathFindings(
   read: ReadText,
   links: CountingLinks | undefined,
@@ -18,12 +23,12 @@ export function reversePathFindings(
   const readFilter = (name: string) => Number.parseInt(read(`${CONF}/${name}/rp_filter`) ?? '', 10)
   const all = readFilter('all')
   if (Number.isNaN(all)) return [skipped(`${CONF}/all/rp_filter cannot be read`)]
-  const withClients = new Set(selections.flatMap((selection) => findLinksWithClients(links, selection)))
+  const clientLinks = new Set(selections.flatMap((selection) => findLinksWithClients(links, selection)))
   const findings = links.counting.flatMap((link) => {
     const value = Math.max(all, readFilter(link.name) || 0) // the kernel takes the higher one (ip-sysctl)
-    const needed = findNeededFilter(link, FILTERS[value] ?? 'loose')
-    if (needed === 'loose' && (withClients.has(link) || usesBgp || selections.length === 0)) return reportStrictFilter(link)
-    return needed === 'off' && withClients.has(link) ? reportMissingAddress(link, value) : []
+    const neededFilter = findNeededFilter(link, FILTERS[value] ?? 'loose')
+    if (neededFilter === 'loose' && (clientLinks.has(link) || usesBgp || selections.length === 0)) return reportStrictFilter(link)
+    return neededFilter === 'off' && clientLinks.has(link) ? reportMissingAddress(link, value) : []
   })
   return findings.length > 0 ? findings : [ok('it lets the packets of clients pass on all announcing interfaces')]
 }
@@ -50,14 +55,17 @@ const reportMissingAddress = ({ name }: Link, value: number): Finding =>
       `sysctl ${settingOf('ipv4', 'all', 'rp_filter=0')} ${settingOf('ipv4', name, 'rp_filter=0')}`,
   )
 
-/** It is only a note, because proxies in eBPF or Open vSwitch, and pods on the host network, need no forwarding. */
+/**
+ * Checks that IP forwarding is on. Disabled forwarding is only a note, because proxies in eBPF or Open vSwitch, and pods on the
+ * host network, do not need it.
+ */
 export function checkForwarding({ here, read, links, selections, usesBgp }: Machine): readonly Finding[] {
   if (here === undefined || links === undefined) return []
-  const withClients = new Set(selections.flatMap((selection) => findLinksWithClients(links, selection)))
-  const used = links.counting.filter((link) => withClients.has(link) || usesBgp || selections.length === 0)
+  const clientLinks = new Set(selections.flatMap((selection) => findLinksWithClients(links, selection)))
+  const used = links.counting.filter((link) => clientLinks.has(link) || usesBgp || selections.length === 0)
   // For IPv6 only the setting `all` decides (ip-sysctl).
-  const ofIpv6 = selections.some(({ address }) => familyOf(address) === 'ipv6') ? [['ipv6', 'all'] as const] : []
-  return [...used.map(({ name }) => ['ipv4', name] as const), ...ofIpv6].map(([family, link]) => {
+  const ipv6Settings = selections.some(({ address }) => familyOf(address) === 'ipv6') ? [['ipv6', 'all'] as const] : []
+  return [...used.map(({ name }) => ['ipv4', name] as const), ...ipv6Settings].map(([family, link]) => {
     const [setting, value] = [settingOf(family, link, 'forwarding'), read(`/proc/sys/net/${family}/conf/${link}/forwarding`)]
     const name = family === 'ipv4' ? link : 'IPv6'
     if (value === undefined) return skipped(`${setting} cannot be read`)

@@ -1,3 +1,4 @@
+/** Evaluates the pings that this machine has sent to the Services' IPs (evidence/ask-by-route.ts). */
 import { type Cidr, cidrContains, familyOf, type Ip } from '@clarion/inet'
 import { isUnread, type Reading } from '../../cluster/reading.ts'
 import type { RoutedAnswers } from '../../evidence/ask-by-route.ts'
@@ -5,13 +6,14 @@ import type { Machine } from '../../evidence/machine.ts'
 import { type Finding, ok, problem, skipped } from '../finding.ts'
 import { excuseOutsideCluster } from './kernel.ts'
 
+/** Checks that this machine has a route to each IP. Off the nodes, a lack is a problem only if the user has named the IPs. */
 export function checkRoutes(machine: Machine): readonly Finding[] {
   const { byRoute, subnets, unaskedByRoute, isNamed } = machine
-  const found = routeFindings(byRoute, subnets, unaskedByRoute)
-  return isNamed ? found : excuseOutsideCluster(found, machine)
+  const findings = routeFindings(byRoute, subnets, unaskedByRoute)
+  return isNamed ? findings : excuseOutsideCluster(findings, machine)
 }
 
-/** A missing reply is no fault, because the service proxy forwards only the ports of a Service. */
+/** Reports which IPs answer a ping. A missing reply is no fault, because the service proxy forwards only a Service's ports. */
 export function checkEchoes({ byRoute }: Pick<Machine, 'byRoute'>): readonly Finding[] {
   return byRoute.flatMap((reading) =>
     isUnread(reading)
@@ -20,35 +22,36 @@ export function checkEchoes({ byRoute }: Pick<Machine, 'byRoute'>): readonly Fin
   )
 }
 
-/** `subnets`: those in which this machine has an address. `unasked`: how many addresses were too many. */
+/** `subnets` are those of this machine's addresses. `unasked` counts the IPs that were not pinged because there were too many. */
 export function routeFindings(
-  asked: readonly Reading<RoutedAnswers>[],
+  readings: readonly Reading<RoutedAnswers>[],
   subnets: readonly Cidr[],
   unasked = 0,
 ): readonly Finding[] {
-  const findings = asked.flatMap((reading) =>
+  const findings = readings.flatMap((reading) =>
     'failure' in reading
       ? [skipped(`ICMP echo cannot be sent by the kernel’s routing from here: ${reading.failure}`)]
-      : reading.asked.map((address) => finding(address, reading, subnets)),
+      : reading.asked.map((address) => evaluateRoute(address, reading, subnets)),
   )
-  if (asked.length === 0) return [skipped('there is no address to ask for')]
+  if (readings.length === 0) return [skipped('there is no address to ask for')]
   return unasked > 0 ? [...findings, skipped(`${unasked} more addresses were not asked`)] : findings
 }
 
-function finding(address: Ip, { answered, refused }: RoutedAnswers, subnets: readonly Cidr[]): Finding {
+function evaluateRoute(address: Ip, { answered, refused }: RoutedAnswers, subnets: readonly Cidr[]): Finding {
   const families = new Set(subnets.map(({ family }) => family))
   if (answered.has(address)) return ok(`${address} answers ICMP echo by the kernel’s routing`)
-  const why = refused.get(address)
-  if (why !== undefined && !families.has(familyOf(address)))
+  const sendError = refused.get(address)
+  if (sendError !== undefined && !families.has(familyOf(address)))
     return skipped(`${address} cannot be asked: this machine has no address of its family`)
-  if (why?.includes('not permitted')) return skipped(`${address} cannot be asked: a firewall of this machine forbids the ping`)
-  if (why?.includes('Permission denied')) {
+  if (sendError?.includes('not permitted'))
+    return skipped(`${address} cannot be asked: a firewall of this machine forbids the ping`)
+  if (sendError?.includes('Permission denied')) {
     const remedy = `see which it is: ip route get ${address}. Take a broadcast address out of its pool`
     return problem(`the kernel sends nothing to ${address}: it is a broadcast address, or a route prohibits it`, remedy)
   }
-  if (why !== undefined) {
+  if (sendError !== undefined) {
     return problem(
-      `the kernel sends nothing to ${address}: ${why}`,
+      `the kernel sends nothing to ${address}: ${sendError}`,
       'add a route to the network of this address, or a default route, on this machine',
     )
   }

@@ -6,29 +6,32 @@ import { nameSome } from '../../cluster/speaker-answers.ts'
 import { type Finding, ok, problem } from '../finding.ts'
 
 const MIB = 2 ** 20
-/** Below one core, the main thread alone can use up the quota, and the kernel then stops the fast worker too. */
+/**
+ * Below one core, the speaker's main thread can use up the CPU quota. The kernel then also stops the thread that sends
+ * heartbeats.
+ */
 const MIN_CORES = 1
-/** The formula of docs/production.md#size-the-pods begins 16Mi higher, which leaves room for full caches. */
+/** The memory that a pod needs in an empty cluster. docs/production.md#size-the-pods adds 16Mi as room for full caches. */
 const MIN_MIB = 128
 const MIB_PER_SERVICE = 192 / 10_000
 const MIB_PER_NODE = 16 / 1_000
-/** Each Service has its own order of all nodes. */
-const MIB_PER_PAIR = 16 / 100_000
-const MAX_ON_LAN = 250
+/** Memory also grows with Services times nodes, because each Service has its own ranking of all nodes. */
+const MIB_PER_SERVICE_AND_NODE = 16 / 100_000
+const MAX_SPEAKERS_PER_LAN = 250
 const ROUNDED_TO_MIB = 16
 
-type Hearing = Pick<SpeakerState, 'node' | 'heartbeatsFrom'>
+type HeartbeatReport = Pick<SpeakerState, 'node' | 'heartbeatsFrom'>
 
-/** Below this limit the kernel may kill a pod while it starts. */
+/** Estimates the lowest safe memory limit for this cluster. Below it, the kernel may kill a pod while it starts. */
 export function estimateMemoryMib({ services, nodes: { size: nodeCount } }: Pick<ClusterFacts, 'services' | 'nodes'>): number {
   const balancers = [...services.values()].filter(({ isLoadBalancer }) => isLoadBalancer).length
-  const furtherMib = balancers * MIB_PER_SERVICE + nodeCount * (MIB_PER_NODE + balancers * MIB_PER_PAIR)
+  const furtherMib = balancers * MIB_PER_SERVICE + nodeCount * (MIB_PER_NODE + balancers * MIB_PER_SERVICE_AND_NODE)
   return MIN_MIB + ROUNDED_TO_MIB * Math.round(furtherMib / ROUNDED_TO_MIB)
 }
 
 export function limitFindings(
   { speakers, services, nodes }: Pick<ClusterFacts, 'speakers' | 'services' | 'nodes'>,
-  states: readonly Hearing[] = [],
+  states: readonly HeartbeatReport[] = [],
 ): readonly Finding[] {
   const pods = [...speakers.values()]
   if (pods.length === 0) return []
@@ -48,24 +51,26 @@ export function limitFindings(
     ),
     ...findCrowdedLan(states),
   ]
-  const reminder = pods.length > MAX_ON_LAN ? `; at most ${MAX_ON_LAN} of the ${pods.length} speakers may share a LAN` : ''
+  const reminder =
+    pods.length > MAX_SPEAKERS_PER_LAN ? `; at most ${MAX_SPEAKERS_PER_LAN} of the ${pods.length} speakers may share a LAN` : ''
   return problems.length > 0 ? problems : [ok(`no speaker has a CPU or memory limit that is too low${reminder}`)]
 }
 
-/** The pods cannot tell, because they may be spread over many LANs. */
-function findCrowdedLan(states: readonly Hearing[]): readonly Finding[] {
-  const countHeard = ({ heartbeatsFrom: heard }: Hearing): number => (heard === undefined ? 0 : heard.items.length + heard.more)
-  const crowded = states.find((state) => countHeard(state) >= MAX_ON_LAN)
+/** Finds a speaker that hears too many others. The number of pods would not show that, because they may be on many LANs. */
+function findCrowdedLan(states: readonly HeartbeatReport[]): readonly Finding[] {
+  const countHeard = ({ heartbeatsFrom: heard }: HeartbeatReport): number =>
+    heard === undefined ? 0 : heard.items.length + heard.more
+  const crowded = states.find((state) => countHeard(state) >= MAX_SPEAKERS_PER_LAN)
   if (crowded === undefined) return []
   return [
     problem(
-      `${crowded.node} hears ${countHeard(crowded)} other speakers: with more than ${MAX_ON_LAN} on a LAN, failover is slow and a crashed speaker’s IPs move`,
+      `${crowded.node} hears ${countHeard(crowded)} other speakers: with more than ${MAX_SPEAKERS_PER_LAN} on a LAN, failover is slow and a crashed speaker’s IPs move`,
       'choose fewer nodes with speaker.nodeSelector',
     ),
   ]
 }
 
-/** Names each limit once, because the pods of a DaemonSet share theirs. */
+/** Returns each limit below `min` once, with the nodes that have it, because the pods of a DaemonSet share their limits. */
 function findLimitsBelow(
   min: number,
   pods: readonly SpeakerPodView[],

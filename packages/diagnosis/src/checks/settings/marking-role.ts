@@ -3,7 +3,10 @@ import { type Evidence, MARKING_ROLE } from '../../evidence/evidence.ts'
 import { readSwitch } from '../../prediction/site.ts'
 import { type Finding, skipped, warning } from '../finding.ts'
 
-/** A manifest that is applied over clarion-marking.yaml removes the flag, and leaves the role. Helm removes both. */
+/**
+ * Warns if the ClusterRole for marking the pods of lost nodes NotReady exists, but the feature is off. That happens when another
+ * manifest is applied over clarion-marking.yaml: it removes the flag, and leaves the role. Helm removes both.
+ */
 export function findUnusedMarkingRole({ connection, markingRole }: Evidence): readonly Finding[] {
   const controllers = connection.installation?.programs.filter(({ role }) => role === 'controller') ?? []
   const isOff = controllers.length > 0 && !controllers.some((controller) => readSwitch(controller, 'mark-pods-of-lost-nodes'))

@@ -34,7 +34,7 @@ export function checkNeighbours(evidence: Evidence): readonly Finding[] {
   const router = listKubeRouters(daemonSets).find((daemonSet) => isOn(daemonSet, 'run-service-proxy'))
   const config = typeof cilium === 'string' ? undefined : cilium?.config
   const hasKubeProxy = daemonSets.some(({ metadata }) => metadata.name === 'kube-proxy')
-  const speaker = findSpeakers(cluster, daemonSets)?.spec.template.spec.containers[0]
+  const speaker = findSpeakerDaemonSet(cluster, daemonSets)?.spec.template.spec.containers[0]
   return [
     ...serviceLbFindings(daemonSets, cluster.settings),
     ...(router === undefined ? [] : kubeRouterFindings(cluster, router)),
@@ -51,7 +51,9 @@ export const describeNeighbours = ({ neighbours }: Evidence): readonly Finding[]
     ? []
     : [ok('no setting of K3s, kube-router or Cilium is in the way')]
 
-/** Cilium ignores Services with a class that is not its own. */
+/**
+ * Reports that Cilium assigns IPs too. That is harmless if Clarion has a class, because Cilium ignores Services of other classes.
+ */
 export function findOtherAllocator({ neighbours, connection }: Evidence): readonly Finding[] {
   const cilium = ifRead(neighbours)?.cilium
   const pools = typeof cilium === 'object' ? cilium.pools : []
@@ -67,17 +69,20 @@ export function checkKubeRouterPeers({ connection, neighbours }: Evidence): read
   return sharedRouterFindings(connection, 'kube-router', rivals)
 }
 
-/** Returns the nodes on which the DaemonSet wants a speaker. Kubernetes lets every DaemonSet tolerate its own taints. */
+/**
+ * Returns the nodes on which the DaemonSet wants a speaker, or undefined if it is not found or has a node affinity. The taints
+ * `node.kubernetes.io/*` are ignored, because Kubernetes adds tolerations for them to the pods of a DaemonSet.
+ */
 export function findWantedNodes(cluster: Cluster, { daemonSets, taints }: Neighbours): ReadonlySet<string> | undefined {
-  const pod = findSpeakers(cluster, daemonSets)?.spec.template.spec
+  const pod = findSpeakerDaemonSet(cluster, daemonSets)?.spec.template.spec
   if (pod === undefined || pod.affinity?.nodeAffinity !== undefined) return undefined
   const isSelected = (node: string): boolean =>
     Object.entries(pod.nodeSelector).every(([key, value]) => cluster.facts.nodes.get(node)?.labels.get(key) === value)
-  const bars = (taint: Taint): boolean =>
+  const keepsSpeakerOff = (taint: Taint): boolean =>
     taint.effect !== 'PreferNoSchedule' &&
     !taint.key.startsWith('node.kubernetes.io/') &&
     !pod.tolerations.some((toleration) => tolerates(toleration, taint))
-  return new Set([...taints].flatMap(([node, all]) => (isSelected(node) && !all.some(bars) ? node : [])))
+  return new Set([...taints].flatMap(([node, all]) => (isSelected(node) && !all.some(keepsSpeakerOff) ? node : [])))
 }
 
 function tolerates({ key, operator, value = '', effect }: Toleration, taint: Taint): boolean {
@@ -85,7 +90,7 @@ function tolerates({ key, operator, value = '', effect }: Toleration, taint: Tai
   return operator === 'Exists' || value === (taint.value ?? '')
 }
 
-function findSpeakers(
+function findSpeakerDaemonSet(
   { settings: { namespace, speakerLabels } }: Cluster,
   daemonSets: readonly DaemonSet[],
 ): DaemonSet | undefined {
@@ -96,7 +101,7 @@ function findSpeakers(
   )
 }
 
-/** ServiceLB makes a DaemonSet for each Service without a class. */
+/** Detects ServiceLB, the load balancer of K3s, by the DaemonSet that it makes for each Service without a class. */
 function serviceLbFindings(daemonSets: readonly DaemonSet[], { lbClass }: Settings): readonly Finding[] {
   const services = daemonSets.flatMap(({ metadata }) => metadata.labels['svccontroller.k3s.cattle.io/svcname'] ?? [])
   if (services.length === 0 || lbClass) return []
@@ -104,10 +109,11 @@ function serviceLbFindings(daemonSets: readonly DaemonSet[], { lbClass }: Settin
   return [problem(message, 'start every K3s server with --disable=servicelb')]
 }
 
-/** From 2.8 on its service proxy ignores addresses outside its ranges. An image without a version counts as new. */
+/** Finds the pools outside kube-router's --loadbalancer-ip-range, whose IPs its service proxy ignores since version 2.8. */
 function kubeRouterFindings({ facts }: Cluster, router: Container): readonly Finding[] {
-  const isOld = /:v?([01]\.|2\.[0-7](\D|$))/.test(router.image.split('/').at(-1)?.split('@')[0] ?? '')
-  if (isOld || !isOn(router, 'strict-external-ip-validation')) return []
+  // The pattern matches the image tags 0.x, 1.x and 2.0 to 2.7. An image without a version counts as new.
+  const acceptsAnyIp = /:v?([01]\.|2\.[0-7](\D|$))/.test(router.image.split('/').at(-1)?.split('@')[0] ?? '')
+  if (acceptsAnyIp || !isOn(router, 'strict-external-ip-validation')) return []
   const ranges = readFlag(router, 'loadbalancer-ip-range').flatMap((list) =>
     list.split(',').flatMap((text) => parseCidr(text) ?? []),
   )
@@ -121,20 +127,23 @@ function kubeRouterFindings({ facts }: Cluster, router: Container): readonly Fin
   return [problem(message, 'add the networks of the pools to --loadbalancer-ip-range of kube-router')]
 }
 
+/** Lists the routers with which kube-router peers, from its flag and from the annotations of Nodes. */
 function listRivals(kubeRouter: Container, annotated: readonly Rival[]): readonly Rival[] {
   if (!isOn(kubeRouter, 'run-router')) return []
   const byFlag = readFlag(kubeRouter, 'peer-router-ips').flatMap((list) => list.split(','))
   return [...byFlag.map((address) => ({ setting: '--peer-router-ips', address })), ...annotated]
 }
 
+/** Whether the ranges together contain every address of `cidr`. */
 function covers(ranges: readonly Cidr[], cidr: Cidr): boolean {
-  let next = cidr.first
+  let firstUncovered = cidr.first
   for (const range of ranges.toSorted((a, b) => Number(a.first - b.first)))
-    if (range.family === cidr.family && range.first <= next && next <= cidrLast(range)) next = cidrLast(range) + 1n
-  return next > cidrLast(cidr)
+    if (range.family === cidr.family && range.first <= firstUncovered && firstUncovered <= cidrLast(range))
+      firstUncovered = cidrLast(range) + 1n
+  return firstUncovered > cidrLast(cidr)
 }
 
-/** The speakers know best: the setting is no problem if they hear heartbeats, or send none. */
+/** Reports that Cilium's host firewall drops heartbeats, unless the speakers say that they hear heartbeats, or send none. */
 function hostFirewallFindings({ facts }: Cluster, config: CiliumConfig, states: readonly SpeakerState[]): readonly Finding[] {
   const isDeaf = states.length === 0 || states.some(({ heartbeatsFrom }) => heartbeatsFrom?.items.length === 0)
   if (config['enable-host-firewall'] !== 'true' || facts.speakers.size < 2 || !isDeaf) return []
@@ -142,7 +151,10 @@ function hostFirewallFindings({ facts }: Cluster, config: CiliumConfig, states: 
   return [problem('the host firewall of Cilium drops heartbeats, so failover takes seconds', remedy)]
 }
 
-/** Cilium drops the tags of VLANs whose devices it does not manage. Only the name of an interface shows its tag here. */
+/**
+ * Finds the VLAN interfaces that Cilium does not manage, and whose frames it therefore drops. The VLAN's tag is guessed from the
+ * interface's name, such as eth0.20 or vlan20.
+ */
 function vlanFindings({ facts }: Cluster, config: CiliumConfig, states: readonly SpeakerState[]): readonly Finding[] {
   const listOf = (key: string): readonly string[] => config[key]?.match(/[^\s,"[\]]+/g) ?? []
   const [bypassed, devices] = [listOf('vlan-bpf-bypass'), listOf('devices')]
@@ -160,36 +172,44 @@ function vlanFindings({ facts }: Cluster, config: CiliumConfig, states: readonly
   })
 }
 
-/** `+` at the end of an entry of Cilium's `devices` stands for any rest. */
+/** Whether Cilium's `devices` has the interface. A trailing `+` is a wildcard. */
 const isManaged = (name: string, devices: readonly string[]): boolean =>
   devices.some((device) => (device.endsWith('+') ? name.startsWith(device.slice(0, -1)) : name === device))
 
-/** Both answer on the health port of kube-proxy before they forward anything. Without an answer there, a speaker waits 30 s after a boot. */
+/**
+ * Notes if kube-router or Cilium answers on kube-proxy's health port. Both do so before they forward anything, which ends a
+ * speaker's wait too early. Without an answer on that port, a speaker waits 30 s after a boot.
+ */
 function healthPortFindings(router: Container | undefined, cilium: CiliumConfig | undefined): readonly Finding[] {
-  const isEarly = (program: string, remedy: string) => [
+  const noteEarlyAnnouncement = (program: string, remedy: string) => [
     note(
       `${program} reports health on port ${PROXY_HEALTH_PORT} before it has any rule, so a speaker may announce too early after a boot. ${remedy}`,
     ),
   ]
   if (router !== undefined && readFlag(router, 'health-port').at(-1) === PROXY_HEALTH_PORT)
-    return isEarly('kube-router', 'Give kube-router and its probes another --health-port')
+    return noteEarlyAnnouncement('kube-router', 'Give kube-router and its probes another --health-port')
   if (cilium?.['kube-proxy-replacement-healthz-bind-address']?.endsWith(`:${PROXY_HEALTH_PORT}`))
-    return isEarly('Cilium', 'Unset its kubeProxyReplacementHealthzBindAddr')
+    return noteEarlyAnnouncement('Cilium', 'Unset its kubeProxyReplacementHealthzBindAddr')
   return []
 }
 
-/** Cilium's chart always writes the taint's name, and the switch only if it is on. */
+/**
+ * Notes the settings with which a speaker cannot wait for Cilium's agent by its taint. Cilium's chart always writes the taint's
+ * name, but `set-cilium-node-taints` only if it is on.
+ */
 function taintFindings(config: CiliumConfig, speaker: Container | undefined): readonly Finding[] {
   const taint = config['agent-not-ready-taint-key']
   if (taint === undefined) return []
-  const isEarly = (cause: string, remedy: string) => [
+  const noteEarlyAnnouncement = (cause: string, remedy: string) => [
     note(`${cause}, so after a boot a speaker may announce before Cilium forwards. ${remedy}`),
   ]
   if (!waitsForProxy(speaker))
-    return isEarly('--wait-for-proxy=false makes the speakers ignore Cilium’s taint', 'Remove that flag')
+    return noteEarlyAnnouncement('--wait-for-proxy=false makes the speakers ignore Cilium’s taint', 'Remove that flag')
   if (config['set-cilium-node-taints'] !== 'true')
-    return isEarly('Cilium does not taint a node whose agent is not ready', 'Set its operator.setNodeTaints=true')
-  return taint === CILIUM_TAINT ? [] : isEarly(`speakers do not know Cilium’s taint ${taint}`, 'Unset its agentNotReadyTaintKey')
+    return noteEarlyAnnouncement('Cilium does not taint a node whose agent is not ready', 'Set its operator.setNodeTaints=true')
+  return taint === CILIUM_TAINT
+    ? []
+    : noteEarlyAnnouncement(`speakers do not know Cilium’s taint ${taint}`, 'Unset its agentNotReadyTaintKey')
 }
 
 const waitsForProxy = (speaker: Container | undefined): boolean =>

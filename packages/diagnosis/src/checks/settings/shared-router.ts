@@ -1,6 +1,6 @@
 /**
- * A router takes one session from each address, and a speaker leaves an existing session of the CNI alone. After a boot there is none yet,
- * so only the objects show the conflict.
+ * Finds the BGPPeers that name a router with which the CNI peers too. A router takes one session from each address. A speaker
+ * leaves an existing session of the CNI alone, but after a boot it may connect first. So this check compares the configurations.
  */
 import { cidrContains, parseIp } from '@clarion/inet'
 import type { ClusterConnection } from '../../cluster/connection.ts'
@@ -22,6 +22,7 @@ export function checkCalico({ connection, calicoRouters }: Pick<Evidence, 'conne
   return listPeersFromNodeAddress(connection).length === 0 ? [] : [skipped(message)]
 }
 
+/** `rivals` are the routers in the configuration of the CNI. */
 export function sharedRouterFindings(connection: ClusterConnection, cni: string, rivals: readonly Rival[]): readonly Finding[] {
   if (rivals.length === 0) return []
   return listPeersFromNodeAddress(connection).flatMap(({ name, router }) => {
