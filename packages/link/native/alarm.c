@@ -1,4 +1,7 @@
-/* An alarm on the environment's own loop: one timerfd, which lasts as long as its environment. src/net/alarm-clock.ts says why. */
+/*
+ * A precise timer on the event loop of a Node environment (the main thread or a worker). It is one timerfd, which lives as long
+ * as that environment. src/net/alarm-clock.ts says why Node's timers do not suffice.
+ */
 #define _GNU_SOURCE
 #include "link.h"
 
@@ -7,7 +10,7 @@
 #include <sys/timerfd.h>
 #include <unistd.h>
 
-#define LONGEST_MS 1e12
+#define MAX_DELAY_MS 1e12 /* A longer delay, such as Infinity, turns the alarm off. */
 
 struct alarm {
   napi_env env;
@@ -17,7 +20,7 @@ struct alarm {
   napi_async_cleanup_hook_handle hook;
 };
 
-/* The timerfd stays readable until onRing sets it again. */
+/* Calls onRing. The timerfd is not read here, so it stays readable until onRing calls setAlarm. */
 static void on_expired(uv_poll_t *poll, int status, int events) {
   struct alarm *a = poll->data;
   napi_handle_scope scope;
@@ -40,7 +43,7 @@ static napi_value set_alarm(napi_env env, napi_callback_info info) {
   if (napi_get_cb_info(env, info, &count, &arg, NULL, &data) != napi_ok) return NULL;
   if (napi_get_value_double(env, arg, &ms) != napi_ok) return throw_type(env, "a number is needed"), NULL;
   struct alarm *a = data;
-  bool is_off = ms > LONGEST_MS;
+  bool is_off = ms > MAX_DELAY_MS;
   int64_t ns = is_off ? 0 : 1 + (ms > 0 ? (int64_t)(ms * 1e6) : 0); /* 0 turns a timerfd off */
   struct itimerspec when = {.it_value = {.tv_sec = ns / 1000000000, .tv_nsec = ns % 1000000000}};
   if (is_off) uv_unref((uv_handle_t *)&a->poll);
@@ -58,7 +61,7 @@ static void on_closed(uv_handle_t *handle) {
 
 static void on_env_ending(napi_async_cleanup_hook_handle hook, void *data) {
   struct alarm *a = data;
-  (void)hook; /* removed in on_closed: the environment waits for that */
+  (void)hook; /* on_closed removes the hook, so that the environment waits until the handle is closed. */
   napi_delete_reference(a->env, a->on_ring);
   uv_close((uv_handle_t *)&a->poll, on_closed);
 }

@@ -1,6 +1,7 @@
 /*
- * Answers that JavaScript has given. An equal message gets the same answer again at once, before JavaScript sees it, until `forget`.
- * Messages are equal with the same bytes, link, direction and tag. Each hash has one place: a newer answer replaces an older one.
+ * A cache of the answers that JavaScript has sent, such as ARP replies. An equal request gets the same answer at once, before
+ * JavaScript sees it, until `forget` clears the cache. Requests are equal if they have the same bytes, link, direction and VLAN tag.
+ * The cache is direct-mapped: a newer answer replaces an older one with the same hash.
  *
  * The first request of a client needs JavaScript, and so does every request
  * - after any change of this node's addresses and links, because the speaker then makes the addon forget all answers;
@@ -18,64 +19,65 @@
 #include <string.h>
 #include <sys/socket.h>
 
-#define PLACES 4096
-#define LONGEST 96 /* bytes of a message or its answer; longer ones are not kept */
+#define CACHE_ENTRIES 4096
+#define MAX_CACHED_BYTES 96 /* A longer request or answer is not cached. */
 
 struct answer {
-  uint64_t round; /* the one in which it was given; others are forgotten */
-  struct message to;
-  int32_t most_age;
-  size_t length;
-  uint8_t message[LONGEST], bytes[LONGEST];
+  uint64_t generation; /* The entry is valid while this equals the generation of the cache. */
+  struct message request;
+  int32_t max_age; /* A request that has waited for more microseconds goes to JavaScript. */
+  size_t length;   /* of the answer in `bytes` */
+  uint8_t request_bytes[MAX_CACHED_BYTES], bytes[MAX_CACHED_BYTES];
 };
 
 struct answers {
-  uint64_t round;
-  struct answer places[PLACES]; /* the system gives memory only for used ones */
+  uint64_t generation;                  /* Incrementing it invalidates all entries. */
+  struct answer entries[CACHE_ENTRIES]; /* The kernel allocates memory only for the pages that are used. */
 };
 
-/* Sockets of this thread whose messages may change answers. */
+/* The sockets of this thread whose messages, such as heartbeats, may change the answers. See socket_decides. */
 static _Thread_local struct pollfd *deciding;
 static _Thread_local size_t deciding_count;
 
-static struct answer *place(struct answers *a, const uint8_t *bytes, size_t length) {
+static struct answer *entry_for(struct answers *a, const uint8_t *bytes, size_t length) {
   uint64_t h = length;
   for (size_t i = 0; i < length; i++) h = (h ^ bytes[i]) * 0x100000001b3ULL; /* FNV-1a */
-  return &a->places[(h ^ (h >> 32)) % PLACES];
+  return &a->entries[(h ^ (h >> 32)) % CACHE_ENTRIES];
 }
 
-static bool equal(const struct answer *known, const struct message *m, const uint8_t *bytes) {
-  const struct message *to = &known->to;
-  return to->length == m->length && to->truncated == m->truncated && to->link == m->link && to->direction == m->direction &&
-         to->vlan == m->vlan && memcmp(known->message, bytes, (size_t)m->length) == 0;
+static bool is_same_request(const struct answer *cached, const struct message *m, const uint8_t *bytes) {
+  const struct message *request = &cached->request;
+  return request->length == m->length && request->truncated == m->truncated && request->link == m->link &&
+         request->direction == m->direction && request->vlan == m->vlan &&
+         memcmp(cached->request_bytes, bytes, (size_t)m->length) == 0;
 }
 
 bool answers_repeat(struct socket *s, const struct message *m, const uint8_t *bytes) {
-  if (s->answers == NULL || m->length > LONGEST) return false;
-  const struct answer *known = place(s->answers, bytes, (size_t)m->length);
-  if (known->round != s->answers->round || m->age > known->most_age || !equal(known, m, bytes)) return false;
+  if (s->answers == NULL || m->length > MAX_CACHED_BYTES) return false;
+  const struct answer *cached = entry_for(s->answers, bytes, (size_t)m->length);
+  if (cached->generation != s->answers->generation || m->age > cached->max_age || !is_same_request(cached, m, bytes)) return false;
   if (deciding_count > 0 && poll(deciding, deciding_count, 0) != 0) return false;
-  return send(s->fd, known->bytes, known->length, MSG_DONTWAIT | MSG_NOSIGNAL) >= 0;
+  return send(s->fd, cached->bytes, cached->length, MSG_DONTWAIT | MSG_NOSIGNAL) >= 0;
 }
 
-void answers_keep(struct socket *s, const struct message *m, const uint8_t *bytes, struct bytes answer, int32_t most_age) {
-  if (m->length > LONGEST || answer.length > LONGEST) return;
+void answers_keep(struct socket *s, const struct message *m, const uint8_t *bytes, struct bytes answer, int32_t max_age) {
+  if (m->length > MAX_CACHED_BYTES || answer.length > MAX_CACHED_BYTES) return;
   if (s->answers == NULL) {
     s->answers = calloc(1, sizeof *s->answers);
     if (s->answers == NULL) return;
-    s->answers->round = 1;
+    s->answers->generation = 1;
   }
-  struct answer *a = place(s->answers, bytes, (size_t)m->length);
-  a->round = s->answers->round;
-  a->to = *m;
-  a->most_age = most_age;
+  struct answer *a = entry_for(s->answers, bytes, (size_t)m->length);
+  a->generation = s->answers->generation;
+  a->request = *m;
+  a->max_age = max_age;
   a->length = answer.length;
-  memcpy(a->message, bytes, (size_t)m->length);
+  memcpy(a->request_bytes, bytes, (size_t)m->length);
   memcpy(a->bytes, answer.data, answer.length);
 }
 
 void answers_forget(struct socket *s) {
-  if (s->answers != NULL) s->answers->round++;
+  if (s->answers != NULL) s->answers->generation++;
 }
 
 void answers_free(struct socket *s) {
@@ -88,10 +90,10 @@ void answers_free(struct socket *s) {
   deciding = NULL;
 }
 
-/* decides(): while a message waits on this socket, no socket of this thread repeats an answer */
+/* decides(): while a message waits on this socket, no socket of this thread answers from its cache. */
 napi_value socket_decides(napi_env env, napi_callback_info info) {
-  napi_value args[MOST_ARGUMENTS];
-  struct socket *s = open_socket(env, info, args, NULL);
+  napi_value args[MAX_ARGUMENTS];
+  struct socket *s = unwrap_socket(env, info, args, NULL);
   if (s == NULL) return NULL;
   struct pollfd *more = realloc(deciding, (deciding_count + 1) * sizeof *deciding);
   if (more == NULL) return throw_errno(env, "decides", ENOMEM), NULL;

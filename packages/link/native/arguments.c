@@ -1,4 +1,4 @@
-/** The arguments of a method. Each function returns false (or NULL) with an exception pending. */
+/** Converts the arguments of JavaScript calls. On failure, each function returns false or NULL, with an exception pending. */
 #include "link.h"
 
 #include <errno.h>
@@ -22,9 +22,9 @@ bool bytes_of(napi_env env, napi_value value, napi_typedarray_type wanted, struc
   return false;
 }
 
-/** The socket of a method, with its arguments; NULL when an exception is pending. */
-struct socket *open_socket(napi_env env, napi_callback_info info, napi_value args[MOST_ARGUMENTS], napi_value *self) {
-  size_t count = MOST_ARGUMENTS;
+/** Returns the socket behind `this`, and stores the call's arguments in `args`. It fails if the socket is closed. */
+struct socket *unwrap_socket(napi_env env, napi_callback_info info, napi_value args[MAX_ARGUMENTS], napi_value *self) {
+  size_t count = MAX_ARGUMENTS;
   napi_value this;
   void *data;
   if (napi_get_cb_info(env, info, &count, args, &this, NULL) != napi_ok) return NULL;

@@ -1,6 +1,7 @@
 /*
- * Closes file descriptors on other threads. The kernel lets whoever closes a packet socket wait for an RCU grace period, 8 to 23 ms, and
- * takes the RTNL lock to leave multicast groups. Threads that wait together share a grace period, so each descriptor gets its own.
+ * Closes file descriptors on other threads, so that the event loop does not block. close(2) of a packet socket waits for an RCU
+ * grace period, 8 to 23 ms, and takes the RTNL lock to leave multicast groups. Threads that wait together share one grace period,
+ * so each descriptor gets its own thread, up to MAX_THREADS.
  */
 #define _GNU_SOURCE
 #include "link.h"
@@ -10,7 +11,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#define MOST_THREADS 32
+#define MAX_THREADS 32
 #define STACK_BYTES (256 * 1024)
 
 struct waiting {
@@ -18,6 +19,7 @@ struct waiting {
   struct waiting *next;
 };
 
+/* The lock guards the list of waiting descriptors and the count of running threads. */
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
 static pthread_cond_t all_closed = PTHREAD_COND_INITIALIZER;
 static struct waiting *waiting;
@@ -56,14 +58,14 @@ static void *close_waiting(void *unused) {
 
 void close_in_background(int fd) {
   pthread_mutex_lock(&lock);
-  if (threads < MOST_THREADS && start_thread(close_waiting, NULL) == 0) threads++;
+  if (threads < MAX_THREADS && start_thread(close_waiting, NULL) == 0) threads++;
   struct waiting *added = threads > 0 ? malloc(sizeof *added) : NULL;
   if (added != NULL) {
     *added = (struct waiting){fd, waiting};
     waiting = added;
   }
   pthread_mutex_unlock(&lock);
-  if (added == NULL) close(fd);
+  if (added == NULL) close(fd); /* Without a thread or memory, blocking is better than a leak. */
 }
 
 /* The process waits for these threads at its exit, because the kernel would close the remaining descriptors one after another. */

@@ -1,4 +1,4 @@
-/* Errors as JavaScript knows them: `code` is the errno's name, `syscall` the call. */
+/* Throws errors in the form of Node's own: `code` is the errno's name, and `syscall` the call that failed. */
 #include "link.h"
 
 #include <stdio.h>

@@ -5,7 +5,7 @@
 #include <openssl/evp.h>
 #include <openssl/params.h>
 
-/* sign(message, 32 bytes for the result) */
+/* sign(message, result): writes the 32 bytes of the HMAC into `result`. EVP_MAC_init without a key reuses the former one. */
 static napi_value sign(napi_env env, napi_callback_info info) {
   size_t count = 2, length;
   napi_value args[2];

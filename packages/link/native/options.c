@@ -10,10 +10,10 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#define LONGEST_OPTION 4096
+#define MAX_OPTION_BYTES 4096
 
-/* A copy of so many bytes as a Uint8Array. */
-static napi_value copied(napi_env env, const void *bytes, size_t length) {
+/* Returns a new Uint8Array with a copy of the bytes. */
+static napi_value copy_to_array(napi_env env, const void *bytes, size_t length) {
   napi_value buffer, out = NULL;
   void *data;
   if (napi_create_arraybuffer(env, length, &data, &buffer) != napi_ok) return NULL;
@@ -22,30 +22,32 @@ static napi_value copied(napi_env env, const void *bytes, size_t length) {
   return out;
 }
 
-/* address(): the sockaddr it is bound to */
+/* address(): returns the sockaddr to which the socket is bound. */
 napi_value socket_address(napi_env env, napi_callback_info info) {
-  napi_value args[MOST_ARGUMENTS];
+  napi_value args[MAX_ARGUMENTS];
   struct sockaddr_storage name;
   socklen_t length = sizeof name;
-  struct socket *s = open_socket(env, info, args, NULL);
+  struct socket *s = unwrap_socket(env, info, args, NULL);
   if (s == NULL) return NULL;
   if (getsockname(s->fd, (struct sockaddr *)&name, &length) != 0) return throw_errno(env, "getsockname", errno), NULL;
-  return copied(env, &name, length);
+  return copy_to_array(env, &name, length);
 }
 
 /* setOption(level, name, integer or bytes) */
 napi_value socket_set_option(napi_env env, napi_callback_info info) {
-  napi_value args[MOST_ARGUMENTS];
+  napi_value args[MAX_ARGUMENTS];
   int level, name, number;
   struct bytes value = {(uint8_t *)&number, sizeof number};
-  struct socket *s = open_socket(env, info, args, NULL);
+  struct socket *s = unwrap_socket(env, info, args, NULL);
   if (s == NULL || !int_of(env, args[0], &level) || !int_of(env, args[1], &name)) return NULL;
   if (napi_get_value_int32(env, args[2], &number) != napi_ok && !bytes_of(env, args[2], napi_uint8_array, &value)) return NULL;
   if (setsockopt(s->fd, level, name, value.data, (socklen_t)value.length) != 0) throw_errno(env, "setsockopt", errno);
   return NULL;
 }
 
-/** An option on its way through the thread pool. It has its own descriptor, so the Socket may be closed meanwhile. */
+/**
+ * A setsockopt call that runs in the thread pool. It has a duplicate of the descriptor, so the Socket may be closed meanwhile.
+ */
 struct setting {
   napi_async_work work;
   napi_deferred outcome;
@@ -74,19 +76,19 @@ static void report_setting(napi_env env, napi_status status, void *data) {
 
 /* setOptionInBackground(level, name, bytes): a promise of the errno's name, or of undefined */
 napi_value socket_set_option_in_background(napi_env env, napi_callback_info info) {
-  napi_value args[MOST_ARGUMENTS], label, promise;
+  napi_value args[MAX_ARGUMENTS], label, promise;
   int level, name;
   struct bytes value;
-  struct socket *s = open_socket(env, info, args, NULL);
+  struct socket *s = unwrap_socket(env, info, args, NULL);
   if (s == NULL || !int_of(env, args[0], &level) || !int_of(env, args[1], &name)) return NULL;
   if (!bytes_of(env, args[2], napi_uint8_array, &value)) return NULL;
-  if (value.length < 1 || value.length > LONGEST_OPTION) return throw_errno(env, "setsockopt", EINVAL), NULL;
+  if (value.length < 1 || value.length > MAX_OPTION_BYTES) return throw_errno(env, "setsockopt", EINVAL), NULL;
   struct setting *o = malloc(sizeof *o + value.length);
   if (o == NULL) return throw_errno(env, "setsockopt", ENOMEM), NULL;
   *o = (struct setting){.fd = fcntl(s->fd, F_DUPFD_CLOEXEC, 0), .level = level, .name = name, .length = (socklen_t)value.length};
   if (o->fd < 0) return throw_errno(env, "fcntl", errno), free(o), NULL;
   memcpy(o->value, value.data, value.length);
-  s->closes_slowly = true; /* Closing undoes the option under the same lock. */
+  s->closes_slowly = true; /* close(2) undoes the option, and so waits for the same lock of the kernel. */
   bool is_queued = napi_create_string_utf8(env, "setsockopt", NAPI_AUTO_LENGTH, &label) == napi_ok &&
                    napi_create_promise(env, &o->outcome, &promise) == napi_ok &&
                    napi_create_async_work(env, NULL, label, apply_setting, report_setting, o, &o->work) == napi_ok &&
@@ -97,47 +99,47 @@ napi_value socket_set_option_in_background(napi_env env, napi_callback_info info
   return NULL;
 }
 
-/* getOption(level, name, most bytes): bytes */
+/* getOption(level, name, maxBytes): returns the option's bytes. */
 napi_value socket_get_option(napi_env env, napi_callback_info info) {
-  napi_value args[MOST_ARGUMENTS];
-  uint8_t value[LONGEST_OPTION];
-  int level, name, most;
-  struct socket *s = open_socket(env, info, args, NULL);
-  if (s == NULL || !int_of(env, args[0], &level) || !int_of(env, args[1], &name) || !int_of(env, args[2], &most)) return NULL;
-  if (most < 0 || most > LONGEST_OPTION) return throw_errno(env, "getsockopt", EINVAL), NULL;
-  socklen_t length = (socklen_t)most;
+  napi_value args[MAX_ARGUMENTS];
+  uint8_t value[MAX_OPTION_BYTES];
+  int level, name, max_bytes;
+  struct socket *s = unwrap_socket(env, info, args, NULL);
+  if (s == NULL || !int_of(env, args[0], &level) || !int_of(env, args[1], &name) || !int_of(env, args[2], &max_bytes)) return NULL;
+  if (max_bytes < 0 || max_bytes > MAX_OPTION_BYTES) return throw_errno(env, "getsockopt", EINVAL), NULL;
+  socklen_t length = (socklen_t)max_bytes;
   if (getsockopt(s->fd, level, name, value, &length) != 0) return throw_errno(env, "getsockopt", errno), NULL;
-  return copied(env, value, length < (socklen_t)most ? length : (socklen_t)most);
+  return copy_to_array(env, value, length < (socklen_t)max_bytes ? length : (socklen_t)max_bytes);
 }
 
-/** attachFilter(struct sock_filter[]): an option of its own, because its value has a pointer */
+/** attachFilter(struct sock_filter[]): setOption cannot do this, because the option's value contains a pointer. */
 napi_value socket_attach_filter(napi_env env, napi_callback_info info) {
-  napi_value args[MOST_ARGUMENTS];
+  napi_value args[MAX_ARGUMENTS];
   struct bytes program;
-  struct socket *s = open_socket(env, info, args, NULL);
+  struct socket *s = unwrap_socket(env, info, args, NULL);
   if (s == NULL || !bytes_of(env, args[0], napi_uint8_array, &program)) return NULL;
   struct sock_fprog code = {(unsigned short)(program.length / sizeof(struct sock_filter)), (struct sock_filter *)program.data};
   if (setsockopt(s->fd, SOL_SOCKET, SO_ATTACH_FILTER, &code, sizeof code) != 0) throw_errno(env, "setsockopt", errno);
   return NULL;
 }
 
-/* match(offsets, width, keys one after another), match(undefined): everything passes */
+/* match(offsets, width, concatenated keys): replaces the filter of match.c. After match(undefined), every message passes. */
 napi_value socket_match(napi_env env, napi_callback_info info) {
-  napi_value args[MOST_ARGUMENTS];
+  napi_value args[MAX_ARGUMENTS];
   napi_valuetype type;
   struct bytes offsets, keys;
-  struct match *made = NULL;
+  struct match *new_match = NULL;
   int width;
-  struct socket *s = open_socket(env, info, args, NULL);
+  struct socket *s = unwrap_socket(env, info, args, NULL);
   if (s == NULL || napi_typeof(env, args[0], &type) != napi_ok) return NULL;
   if (type != napi_undefined) {
     if (!bytes_of(env, args[0], napi_uint32_array, &offsets) || !int_of(env, args[1], &width)) return NULL;
     if (!bytes_of(env, args[2], napi_uint8_array, &keys)) return NULL;
     if (width > 0 && keys.length % (size_t)width == 0)
-      made = match_new((uint32_t *)(void *)offsets.data, offsets.length, (size_t)width, keys.data, keys.length / (size_t)width);
-    if (made == NULL) return napi_throw_range_error(env, NULL, "1 to 8 offsets, a width of 1 to 16, and keys of that width"), NULL;
+      new_match = match_new((uint32_t *)(void *)offsets.data, offsets.length, (size_t)width, keys.data, keys.length / (size_t)width);
+    if (new_match == NULL) return napi_throw_range_error(env, NULL, "1 to 8 offsets, a width of 1 to 16, and keys of that width"), NULL;
   }
   match_free(s->match);
-  s->match = made;
+  s->match = new_match;
   return NULL;
 }

@@ -17,15 +17,15 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#define LONGEST_DATAGRAM 32768 /* netlink(7) */
+#define MAX_DATAGRAM_BYTES 32768 /* netlink(7) */
 #define RETRY_MICROS 10000
 
 struct relay {
   int netlink, pair;
-  uint8_t bytes[LONGEST_DATAGRAM];
+  uint8_t bytes[MAX_DATAGRAM_BYTES];
 };
 
-/* This waits while the pair is full. The netlink socket then overflows, and reports ENOBUFS. */
+/* Sends to the Socket, and blocks while the pair is full. The netlink socket then overflows, and reports ENOBUFS. */
 static void pass_on(struct relay *r, const void *bytes, size_t length) {
   while (send(r->pair, bytes, length, MSG_NOSIGNAL) < 0 && (errno == ENOMEM || errno == ENOBUFS)) usleep(RETRY_MICROS);
 }
@@ -40,7 +40,7 @@ static void relay_message(struct relay *r) {
   ssize_t n = recvfrom(r->netlink, r->bytes, sizeof r->bytes, MSG_DONTWAIT | MSG_TRUNC, (struct sockaddr *)&sender, &length);
   if (n < 0) pass_on_error(r, errno);
   else if (sender.nl_pid != 0) return; /* Other processes may write to a netlink port; only the kernel counts. */
-  else if (n > LONGEST_DATAGRAM) pass_on_error(r, EMSGSIZE);
+  else if (n > MAX_DATAGRAM_BYTES) pass_on_error(r, EMSGSIZE);
   else pass_on(r, r->bytes, (size_t)n);
 }
 
@@ -65,11 +65,11 @@ static void *relay_until_closed(void *data) {
   return NULL;
 }
 
-/* relayNetlink(): after bind, and before read */
+/* relayNetlink(): starts the thread. Call it after bind, and before read. */
 napi_value socket_relay_netlink(napi_env env, napi_callback_info info) {
-  napi_value args[MOST_ARGUMENTS];
+  napi_value args[MAX_ARGUMENTS];
   int pair[2];
-  struct socket *s = open_socket(env, info, args, NULL);
+  struct socket *s = unwrap_socket(env, info, args, NULL);
   if (s == NULL) return NULL;
   if (s->reader.open) return throw_errno(env, "relayNetlink", EBUSY), NULL;
   if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, pair) != 0) return throw_errno(env, "socketpair", errno), NULL;

@@ -7,7 +7,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#define LONGEST_MESSAGE (1 << 20)
+#define MAX_MESSAGE_BYTES (1 << 20)
 
 void socket_release(struct socket *s) {
   if (--s->references == 0) free(s);
@@ -38,8 +38,8 @@ static napi_value boolean(napi_env env, bool value) {
 
 /* new Socket(domain, type, protocol) */
 static napi_value construct(napi_env env, napi_callback_info info) {
-  size_t count = MOST_ARGUMENTS;
-  napi_value args[MOST_ARGUMENTS], self;
+  size_t count = MAX_ARGUMENTS;
+  napi_value args[MAX_ARGUMENTS], self;
   int domain, type, protocol;
   if (napi_get_cb_info(env, info, &count, args, &self, NULL) != napi_ok) return NULL;
   if (!int_of(env, args[0], &domain) || !int_of(env, args[1], &type) || !int_of(env, args[2], &protocol)) return NULL;
@@ -54,79 +54,79 @@ static napi_value construct(napi_env env, napi_callback_info info) {
     free(s);
     return NULL;
   }
-  s->reader.dry_at = boot_time();
+  s->reader.empty_at = boot_time();
   if (napi_wrap(env, self, s, on_collected, NULL, NULL) != napi_ok) on_collected(env, s, NULL);
   return self;
 }
 
 /* bind(sockaddr) */
 static napi_value bind_to(napi_env env, napi_callback_info info) {
-  napi_value args[MOST_ARGUMENTS];
+  napi_value args[MAX_ARGUMENTS];
   struct bytes address;
-  struct socket *s = open_socket(env, info, args, NULL);
+  struct socket *s = unwrap_socket(env, info, args, NULL);
   if (s == NULL || !bytes_of(env, args[0], napi_uint8_array, &address)) return NULL;
   if (bind(s->fd, (struct sockaddr *)address.data, (socklen_t)address.length) != 0) throw_errno(env, "bind", errno);
   return NULL;
 }
 
-/* send(bytes), sendTo(bytes, sockaddr): false when the kernel has no room or no carrier just now, an exception for anything else */
-static napi_value sent(napi_env env, ssize_t n) {
+/* Converts the result of a send: false if the kernel has no room or the link is down, and an exception for any other error. */
+static napi_value send_result(napi_env env, ssize_t n) {
   if (n >= 0) return boolean(env, true);
   if (errno == EAGAIN || errno == ENOBUFS || errno == ENETDOWN) return boolean(env, false);
   return throw_errno(env, "send", errno), NULL;
 }
 
 static napi_value send_bytes(napi_env env, napi_callback_info info) {
-  napi_value args[MOST_ARGUMENTS];
+  napi_value args[MAX_ARGUMENTS];
   struct bytes bytes;
-  struct socket *s = open_socket(env, info, args, NULL);
+  struct socket *s = unwrap_socket(env, info, args, NULL);
   if (s == NULL || !bytes_of(env, args[0], napi_uint8_array, &bytes)) return NULL;
-  return sent(env, send(s->fd, bytes.data, bytes.length, MSG_DONTWAIT | MSG_NOSIGNAL));
+  return send_result(env, send(s->fd, bytes.data, bytes.length, MSG_DONTWAIT | MSG_NOSIGNAL));
 }
 
 static napi_value send_to(napi_env env, napi_callback_info info) {
-  napi_value args[MOST_ARGUMENTS];
+  napi_value args[MAX_ARGUMENTS];
   struct bytes bytes, to;
-  struct socket *s = open_socket(env, info, args, NULL);
+  struct socket *s = unwrap_socket(env, info, args, NULL);
   if (s == NULL || !bytes_of(env, args[0], napi_uint8_array, &bytes) || !bytes_of(env, args[1], napi_uint8_array, &to)) return NULL;
-  return sent(env, sendto(s->fd, bytes.data, bytes.length, MSG_DONTWAIT | MSG_NOSIGNAL, (struct sockaddr *)to.data, (socklen_t)to.length));
+  return send_result(env, sendto(s->fd, bytes.data, bytes.length, MSG_DONTWAIT | MSG_NOSIGNAL, (struct sockaddr *)to.data, (socklen_t)to.length));
 }
 
-/* answer(number of a message in the present batch, bytes, microseconds): like send(); older messages do not get the same answer again */
+/* answer(index in the present batch, bytes, maxAgeMicros): sends like send(), and caches the answer (answers.c). */
 static napi_value answer(napi_env env, napi_callback_info info) {
-  napi_value args[MOST_ARGUMENTS];
+  napi_value args[MAX_ARGUMENTS];
   struct bytes bytes;
-  struct message *known;
-  int number, most_age;
-  struct socket *s = open_socket(env, info, args, NULL);
-  if (s == NULL || !int_of(env, args[0], &number) || !bytes_of(env, args[1], napi_uint8_array, &bytes) || !int_of(env, args[2], &most_age))
+  struct message *metadata;
+  int number, max_age;
+  struct socket *s = unwrap_socket(env, info, args, NULL);
+  if (s == NULL || !int_of(env, args[0], &number) || !bytes_of(env, args[1], napi_uint8_array, &bytes) || !int_of(env, args[2], &max_age))
     return NULL;
-  const uint8_t *message = reader_message(s, number, &known);
+  const uint8_t *message = reader_message(s, number, &metadata);
   if (message == NULL) return NULL;
   ssize_t n = send(s->fd, bytes.data, bytes.length, MSG_DONTWAIT | MSG_NOSIGNAL);
-  if (n >= 0) answers_keep(s, known, message, bytes, most_age);
-  return sent(env, n);
+  if (n >= 0) answers_keep(s, metadata, message, bytes, max_age);
+  return send_result(env, n);
 }
 
-/* forget(): all answers */
+/* forget(): clears the cache of answers. */
 static napi_value forget(napi_env env, napi_callback_info info) {
-  napi_value args[MOST_ARGUMENTS];
-  struct socket *s = open_socket(env, info, args, NULL);
+  napi_value args[MAX_ARGUMENTS];
+  struct socket *s = unwrap_socket(env, info, args, NULL);
   if (s != NULL) answers_forget(s);
   return NULL;
 }
 
-/* read(most bytes of a message, onBatch): the memory batches come in; { memory, firstSlot } */
-static napi_value read_on(napi_env env, napi_callback_info info) {
-  napi_value args[MOST_ARGUMENTS], self, memory, first, out = NULL;
+/* read(maxBytes, onBatch): starts reading. Returns { memory, firstSlot }, the buffer in which the batches arrive. */
+static napi_value start_reading(napi_env env, napi_callback_info info) {
+  napi_value args[MAX_ARGUMENTS], self, memory, first, out = NULL;
   napi_valuetype type;
   size_t first_slot;
-  int most;
-  struct socket *s = open_socket(env, info, args, &self);
-  if (s == NULL || !int_of(env, args[0], &most) || napi_typeof(env, args[1], &type) != napi_ok) return NULL;
+  int max_bytes;
+  struct socket *s = unwrap_socket(env, info, args, &self);
+  if (s == NULL || !int_of(env, args[0], &max_bytes) || napi_typeof(env, args[1], &type) != napi_ok) return NULL;
   if (type != napi_function) return throw_type(env, "onBatch is needed"), NULL;
-  if (most < 1 || most > LONGEST_MESSAGE || s->reader.open) return throw_errno(env, "read", EINVAL), NULL;
-  if (!reader_start(s, self, args[1], (size_t)most, &memory, &first_slot)) return NULL;
+  if (max_bytes < 1 || max_bytes > MAX_MESSAGE_BYTES || s->reader.open) return throw_errno(env, "read", EINVAL), NULL;
+  if (!reader_start(s, self, args[1], (size_t)max_bytes, &memory, &first_slot)) return NULL;
   napi_create_object(env, &out);
   napi_create_uint32(env, (uint32_t)first_slot, &first);
   napi_set_named_property(env, out, "memory", memory);
@@ -136,30 +136,30 @@ static napi_value read_on(napi_env env, napi_callback_info info) {
 
 /** receive(): reads all waiting messages now, without the loop */
 static napi_value receive(napi_env env, napi_callback_info info) {
-  napi_value args[MOST_ARGUMENTS];
-  struct socket *s = open_socket(env, info, args, NULL);
+  napi_value args[MAX_ARGUMENTS];
+  struct socket *s = unwrap_socket(env, info, args, NULL);
   if (s == NULL) return NULL;
   if (!s->reader.open) return throw_errno(env, "receive", EINVAL), NULL;
   reader_receive(s);
   return NULL;
 }
 
-/* rest(boolean) */
+/* rest(isPaused): stops or resumes waking the event loop for this socket. */
 static napi_value rest(napi_env env, napi_callback_info info) {
-  napi_value args[MOST_ARGUMENTS];
-  bool rests;
-  struct socket *s = open_socket(env, info, args, NULL);
+  napi_value args[MAX_ARGUMENTS];
+  bool is_paused;
+  struct socket *s = unwrap_socket(env, info, args, NULL);
   if (s == NULL) return NULL;
-  if (napi_get_value_bool(env, args[0], &rests) != napi_ok) return throw_type(env, "a boolean is needed"), NULL;
+  if (napi_get_value_bool(env, args[0], &is_paused) != napi_ok) return throw_type(env, "a boolean is needed"), NULL;
   if (!s->reader.open) return throw_errno(env, "rest", EINVAL), NULL;
-  reader_rest(s, rests);
+  reader_pause(s, is_paused);
   return NULL;
 }
 
-/* release(): the file descriptor, whose new owner closes it; not while reading */
+/* release(): returns the file descriptor, which the caller must then close. It fails while the socket is being read. */
 static napi_value release(napi_env env, napi_callback_info info) {
-  napi_value args[MOST_ARGUMENTS], out = NULL;
-  struct socket *s = open_socket(env, info, args, NULL);
+  napi_value args[MAX_ARGUMENTS], out = NULL;
+  struct socket *s = unwrap_socket(env, info, args, NULL);
   if (s == NULL) return NULL;
   if (s->reader.open) return throw_errno(env, "release", EBUSY), NULL;
   answers_free(s);
@@ -192,7 +192,7 @@ napi_value socket_class(napi_env env) {
       METHOD("answer", answer),
       METHOD("forget", forget),
       METHOD("decides", socket_decides),
-      METHOD("read", read_on),
+      METHOD("read", start_reading),
       METHOD("receive", receive),
       METHOD("rest", rest),
       METHOD("release", release),

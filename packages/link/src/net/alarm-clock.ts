@@ -2,14 +2,15 @@
  * A clock that wakes its thread only when a timer is due. Node's timers cannot do that: a cancelled one still wakes the thread, and others
  * fire up to 2 ms early, so their owner must wait again. Each heartbeat that arrives cancels a timer.
  *
- * The counters, the pass over the addresses and an empty turn of gossip have slack: they may wait for the wake-up of the next
- * heartbeat. BGP and BFD use Node's timers.
+ * A timer with "slack" may run that much later, so that it shares a wake-up, usually that of the next heartbeat. Periodic work
+ * that is not urgent uses this, such as reading counters or an empty turn of gossip. BGP and BFD use Node's timers.
  */
 import { type Clock, systemClock } from '@clarion/program/clock'
 import { loadNative, type Native } from './native.ts'
 
 interface Timer {
   readonly dueAt: number
+  /** `dueAt` plus the slack. The alarm is set for the earliest of these times, and then runs all timers that are due. */
   readonly latestAt: number
   readonly run: () => void
 }
@@ -25,6 +26,7 @@ export function createAlarmClock(openAlarm: Native['openAlarm'] = loadNative().o
     const due = [...timers].filter(({ dueAt }) => dueAt <= now).sort((a, b) => a.latestAt - b.latestAt)
     isRinging = true
     ringsAt = undefined
+    // A timer may cancel a later one, which `delete` then no longer finds.
     for (const timer of due) if (timers.delete(timer)) timer.run()
     isRinging = false
     updateAlarm()

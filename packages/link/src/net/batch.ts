@@ -5,50 +5,53 @@
  */
 import type { NativeSocket } from './native.ts'
 
-const FIELDS = 9
+const FIELDS_PER_MESSAGE = 9
 /** The sockaddr of the sender stands before each message. */
 const SENDER_BYTES = 32
 
 /** One message of the batch being read. `bytes` and `sender` are views into memory that the next batch overwrites. */
 export interface Message {
-  /** In the batch, from 0. */
+  /** The message's index in the batch. */
   readonly number: number
   readonly bytes: Uint8Array
   readonly sender: Uint8Array
   readonly truncated: boolean
-  /** From sockaddr_ll; zero on other sockets. */
+  /** The interface on which a packet socket received the message. It is 0 on other sockets. */
   readonly linkIndex: number
-  /** PACKET_HOST and its like; zero on other sockets. */
+  /** The sll_pkttype of packet(7), such as PACKET_HOST. It is 0 on other sockets. */
   readonly packetType: number
-  /** From PACKET_AUXDATA, undefined when untagged. */
+  /** The VLAN ID from PACKET_AUXDATA, or undefined for an untagged frame. */
   readonly vlan: number | undefined
-  /** By SO_TIMESTAMPNS, never more than since the socket was last empty; zero without the option. */
+  /** How long the message has waited, capped at the time since the socket was last empty. It is 0 without SO_TIMESTAMPNS. */
   readonly ageMicros: number
-  /** It got the same answer as an equal message before. */
+  /** The addon has already answered the message from its cache (native/answers.c). */
   readonly answered: boolean
 }
 
 export interface MessageHandlers {
   onMessage(message: Message): void
+  /** Reports how many messages the filter of `NativeSocket.match` has dropped. */
   onUnmatched(count: number): void
-  /** The end of the batch is an errno: ENETDOWN, ENOBUFS, … */
+  /** Reading has failed with this errno, such as ENETDOWN or ENOBUFS. */
   onError(errno: string): void
-  /** After each batch. */
+  /** Called after each batch, with the number of its messages. */
   onRead?(messages: number): void
 }
 
-/** Starts reading; messages of up to `maxBytes` come one by one, in order. The returned function closes, also in the middle of a batch. */
+/**
+ * Passes each received message to the handlers, in order. The returned function closes the socket, even in the middle of a batch.
+ */
 export function readMessages(socket: NativeSocket, maxBytes: number, handlers: MessageHandlers): () => void {
-  let open = true
+  let isOpen = true
   const { memory, firstSlot } = socket.read(maxBytes, (count, unmatched, errno) => {
-    for (let i = 0; i < count && open; i++) handlers.onMessage(messageAt(i))
-    if (unmatched > 0 && open) handlers.onUnmatched(unmatched)
-    if (errno !== undefined && open) handlers.onError(errno)
-    if (open) handlers.onRead?.(count)
+    for (let i = 0; i < count && isOpen; i++) handlers.onMessage(messageAt(i))
+    if (unmatched > 0 && isOpen) handlers.onUnmatched(unmatched)
+    if (errno !== undefined && isOpen) handlers.onError(errno)
+    if (isOpen) handlers.onRead?.(count)
   })
   const meta = new Int32Array(memory, 0, firstSlot / 4)
   const slots = new Uint8Array(memory, firstSlot)
-  const field = (i: number, name: number) => meta[i * FIELDS + name] ?? 0
+  const field = (i: number, column: number) => meta[i * FIELDS_PER_MESSAGE + column] ?? 0
   const messageAt = (i: number): Message => {
     const offset = field(i, 0)
     const vlan = field(i, 5)
@@ -65,7 +68,7 @@ export function readMessages(socket: NativeSocket, maxBytes: number, handlers: M
     }
   }
   return () => {
-    open = false
+    isOpen = false
     socket.close()
   }
 }

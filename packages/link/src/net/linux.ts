@@ -1,4 +1,7 @@
-/** Numbers of Linux that cross the addon, the same on x64 and arm64 (bits/socket.h, asm-generic/socket.h, linux/if_packet.h, linux/in6.h, linux/netlink.h). */
+/**
+ * Linux's constants for calls of the addon. They are the same on x64 and arm64 (bits/socket.h, asm-generic/socket.h,
+ * linux/if_packet.h, linux/in6.h, linux/netlink.h).
+ */
 export const AF_INET6 = 10
 export const AF_NETLINK = 16
 export const AF_PACKET = 17

@@ -35,7 +35,7 @@ const SOCKET_FULL: ReadonlySet<string | undefined> = new Set(['ENOMEM', 'ENOBUFS
 
 const isSolicitedNodeGroup = (group: Mac): boolean => group.startsWith('33:33:ff')
 
-/** All sockets of this thread take turns, so a held lock blocks only one of the four threads of the pool. */
+/** All changes of this thread are chained here, so that a held RTNL lock blocks only one of the four threads of Node's pool. */
 let lastChange: Promise<void> = Promise.resolve()
 
 export class Memberships {
@@ -44,7 +44,7 @@ export class Memberships {
   readonly #joined = new Map<Mac, GroupSocket>()
   readonly #refused = new Set<Mac>()
   /** The kernel's state of these groups may differ from the wanted one. */
-  readonly #due = new Set<Mac>()
+  readonly #dirty = new Set<Mac>()
   readonly #ipv6Sockets: GroupSocket[] = []
   #isApplying = false
   #cancelRetry: (() => void) | undefined
@@ -55,30 +55,30 @@ export class Memberships {
 
   join(group: Mac): void {
     this.#wanted.add(group)
-    this.#markDue(group)
+    this.#markDirty(group)
   }
 
   leave(group: Mac): void {
     this.#wanted.delete(group)
     this.#refused.delete(group)
-    this.#markDue(group)
+    this.#markDirty(group)
   }
 
   close(): void {
     this.#cancelRetry?.()
-    for (const groups of [this.#wanted, this.#joined, this.#due]) groups.clear()
+    for (const groups of [this.#wanted, this.#joined, this.#dirty]) groups.clear()
     for (const socket of this.#ipv6Sockets.splice(0)) socket.close()
   }
 
-  #markDue(group: Mac): void {
-    this.#due.add(group)
-    if (!this.#isApplying) void this.#applyDue()
+  #markDirty(group: Mac): void {
+    this.#dirty.add(group)
+    if (!this.#isApplying) void this.#reconcileDirty()
   }
 
-  async #applyDue(): Promise<void> {
+  async #reconcileDirty(): Promise<void> {
     this.#isApplying = true
-    for (const group of this.#due) {
-      this.#due.delete(group)
+    for (const group of this.#dirty) {
+      this.#dirty.delete(group)
       lastChange = lastChange.then(() => (this.#wanted.has(group) ? this.#addGroup(group) : this.#dropGroup(group)))
       await lastChange
     }
@@ -90,10 +90,10 @@ export class Memberships {
     const joining = isSolicitedNodeGroup(group) ? this.#joinOnIpv6Socket(group) : this.#joinOn(this.#options.packetSocket, group)
     const errno = await joining.catch((error) => errnoOf(error) ?? String(error))
     if (!this.#wanted.has(group)) return
-    const isNew = errno === undefined || !this.#refused.has(group)
+    const shouldReport = errno === undefined || !this.#refused.has(group)
     if (errno === undefined) this.#refused.delete(group)
     else this.#retryLater(group)
-    if (isNew) this.#options.onJoined(group, errno)
+    if (shouldReport) this.#options.onJoined(group, errno)
   }
 
   async #dropGroup(group: Mac): Promise<void> {
@@ -103,7 +103,10 @@ export class Memberships {
     if (socket !== undefined) await this.#setMembership(socket, group, false).catch(() => {})
   }
 
-  /** Tries the newest socket first. Older ones have room again when groups were left. */
+  /**
+   * Joins on the newest socket with room, or on a new one. Older sockets have room again after groups were left. Returns the
+   * errno.
+   */
   async #joinOnIpv6Socket(group: Mac): Promise<string | undefined> {
     for (const socket of this.#ipv6Sockets.toReversed()) {
       const errno = await this.#joinOn(socket, group)
@@ -136,7 +139,7 @@ export class Memberships {
     this.#refused.add(group)
     this.#cancelRetry ??= this.#options.clock.after(RETRY_MS, () => {
       this.#cancelRetry = undefined
-      for (const refused of this.#refused) this.#markDue(refused)
+      for (const refused of this.#refused) this.#markDirty(refused)
     })
   }
 }

@@ -5,15 +5,15 @@ import type { MemoryPort } from './memory-port.ts'
 import type { OpenPacketSocket } from './packet-socket.ts'
 import type { WatchLinks } from './watch-links.ts'
 
-/** The sockets and links of a speaker's host in memory, which replace the kernel's. */
+/** A simulated host, whose sockets and links in memory replace those of the kernel. */
 export interface MemoryHost {
   readonly openPacketSocket: OpenPacketSocket
-  /** Reports at once, then after every change. */
+  /** Reports the links at once, and again after every change. */
   readonly watchLinks: WatchLinks
   readonly openLinkCounters: OpenLinkCounters
 }
 
-/** A host with these ports, each plugged into any LAN; their links need different indexes. */
+/** Creates a host with these ports, which may be on different LANs. Their links need different indexes. */
 export function memoryHost(ports: readonly MemoryPort[]): MemoryHost {
   const links = new Map<number, Link>(ports.map(({ link }) => [link.index, link]))
   const listeners = new Set<() => void>()
@@ -23,7 +23,7 @@ export function memoryHost(ports: readonly MemoryPort[]): MemoryHost {
     port.onChange((link) => {
       if (link === undefined) links.delete(index)
       else links.set(index, link)
-      for (const tell of [...listeners]) tell()
+      for (const notify of [...listeners]) notify()
     })
   }
   return {
@@ -35,10 +35,10 @@ export function memoryHost(ports: readonly MemoryPort[]): MemoryHost {
     },
     watchLinks({ onChange, signal }) {
       if (signal.aborted) return
-      const tell = () => onChange(new Map(links))
-      listeners.add(tell)
-      signal.addEventListener('abort', () => listeners.delete(tell), { once: true })
-      tell()
+      const notify = () => onChange(new Map(links))
+      listeners.add(notify)
+      signal.addEventListener('abort', () => listeners.delete(notify), { once: true })
+      notify()
     },
     openLinkCounters: () => ({
       received: (index) => (links.has(index) ? ports.find(({ link }) => link.index === index)?.received() : undefined),

@@ -3,7 +3,7 @@ import type { Clock } from '@clarion/program/clock'
 import type { Link } from '../rules/link.ts'
 import { type MemoryPort, memoryPort } from './memory-port.ts'
 
-/** A LAN without cables, for tests, scenarios, and the demo without namespaces: one switch that knows every MAC. */
+/** A simulated LAN for tests, scenarios and the demo without network namespaces: one switch that knows every MAC. */
 export interface MemoryLan {
   /** Plugs a link in. */
   attach(link: Link): MemoryPort
@@ -13,15 +13,15 @@ export interface MemoryLan {
 export type Passes = (from: Link, to: Link, frame: Uint8Array) => boolean
 
 /**
- * Frames arrive in the order in which they were sent: at once, or with a clock when it runs the due ones. Only with a clock do they have an
- * age.
+ * Creates a LAN on which frames arrive in the order of sending. Without a clock they arrive at once, and never age. With one,
+ * they arrive when it runs its due timers.
  */
 export function memoryLan(clock?: Clock, passes: Passes = () => true): MemoryLan {
   const ports = new Set<MemoryPort>()
-  const post = inOrder(clock)
+  const enqueue = createSerialQueue(clock)
 
-  /** To the port of that MAC; to all others if the MAC is unknown or a group's. */
-  const carry = (from: MemoryPort, frame: Uint8Array) => {
+  /** Forwards a frame to the port with its destination MAC. Multicast and unknown MACs are flooded to all other ports. */
+  const forwardFrame = (from: MemoryPort, frame: Uint8Array) => {
     const to = macAt(frame, 0)
     const toGroup = (u8(frame, 0) & 1) === 1 // IEEE 802 §8.2: the I/G bit
     const others = [...ports].filter((port) => port !== from)
@@ -33,17 +33,17 @@ export function memoryLan(clock?: Clock, passes: Passes = () => true): MemoryLan
     attach(link) {
       const port = memoryPort(link, {
         now: () => clock?.now() ?? 0,
-        transmit: (frame) => post(() => carry(port, frame)),
+        transmit: (frame) => enqueue(() => forwardFrame(port, frame)),
       })
       ports.add(port)
-      port.onChange((now) => now ?? ports.delete(port))
+      port.onChange((updatedLink) => updatedLink ?? ports.delete(port))
       return port
     },
   }
 }
 
-/** Runs one after another, never one inside another, so that an answer cannot overtake its question. */
-function inOrder(clock: Clock | undefined): (run: () => void) => void {
+/** Returns a queue that runs tasks one after another and never nested, so that a reply cannot overtake its request. */
+function createSerialQueue(clock: Clock | undefined): (run: () => void) => void {
   const queue: (() => void)[] = []
   let running = false
   const runAll = () => {

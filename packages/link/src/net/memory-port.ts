@@ -4,14 +4,14 @@ import { LinkFault } from './link-fault.ts'
 import { type MemorySocket, memorySocket } from './memory-socket.ts'
 import type { OpenPacketSocket, PacketSocket } from './packet-socket.ts'
 
-/** The kernel's facts about a frame, by default: it came in on this link, untagged, just now. */
+/** Overrides the metadata that the kernel would give a frame. By default it arrives on this link, for this host, untagged. */
 export type ArrivalFacts = Partial<Pick<FrameFacts, 'linkIndex' | 'packetType' | 'vlan'>>
 
-/** One link of one host, and its possible events. */
+/** A simulated network interface of one host, with methods that inject faults. */
 export interface MemoryPort {
-  /** Its present state. */
+  /** The link's present state, or after `remove` its last one. */
   readonly link: Link
-  /** Sockets on this link only; `memoryHost` joins the ports of a host. */
+  /** Opens a socket on this link. `memoryHost` combines the ports of a host. */
   readonly open: OpenPacketSocket
   /** Opens a socket that plays the host's kernel: it goes on reading while the port is frozen. */
   readonly openInKernel: OpenPacketSocket
@@ -21,48 +21,48 @@ export interface MemoryPort {
   change(to: Partial<Omit<Link, 'index'>>): void
   /** The link goes away for good, with its sockets. */
   remove(): void
-  /** The host stops reading: frames wait, and grow old, until it continues. */
+  /** Simulates a stalled process: frames wait and age until `thaw`. */
   freeze(): void
   thaw(): void
-  /** A frame arrives, with facts that a kernel might give. */
+  /** Delivers a frame to the sockets of this port. */
   arrive(frame: Uint8Array, facts?: ArrivalFacts): void
   /** Frames that arrived so far, read or not. */
   received(): number
-  /** A frame waits that may change answers. */
+  /** Whether a frame waits on a socket that was opened with `decides`. */
   isDeciding(): boolean
-  /** The ports of the same host. */
+  /** Tells the port about all ports of its host, including itself. */
   isBeside(ports: readonly MemoryPort[]): void
-  /** Reports every change, and undefined when the link is gone. The returned function ends it. */
-  onChange(told: (link: Link | undefined) => void): () => void
+  /** Calls the listener after each change, with undefined once the link is gone. The returned function unsubscribes. */
+  onChange(listener: (link: Link | undefined) => void): () => void
 }
 
 export interface Cable {
-  /** Milliseconds. */
+  /** Returns the time in milliseconds. */
   now(): number
-  /** Sends a frame; it belongs to the cable now. */
+  /** Sends a frame. The caller must not change its bytes afterwards. */
   transmit(frame: Uint8Array): void
 }
 
-export function memoryPort(first: Link, cable: Cable): MemoryPort {
+export function memoryPort(initialLink: Link, cable: Cable): MemoryPort {
   const sockets = new Set<MemorySocket>()
   const inKernel = new WeakSet<PacketSocket>()
   const listeners = new Set<(link: Link | undefined) => void>()
-  let link: Link | undefined = first
-  let last = first
+  let link: Link | undefined = initialLink
+  let lastLink = initialLink
   let isFrozen = false
   let received = 0
-  let ofHost: readonly MemoryPort[] = []
+  let hostPorts: readonly MemoryPort[] = []
 
-  const tell = (next: Link | undefined) => {
+  const setLink = (next: Link | undefined) => {
     link = next
-    last = next ?? last
-    for (const told of [...listeners]) told(next)
+    lastLink = next ?? lastLink
+    for (const listener of [...listeners]) listener(next)
   }
-  const change: MemoryPort['change'] = (to) => link && tell({ ...link, ...to })
+  const change: MemoryPort['change'] = (to) => link && setLink({ ...link, ...to })
 
   const self: MemoryPort = {
     get link() {
-      return last
+      return lastLink
     },
     open(wanted, options) {
       if (link === undefined || wanted.index !== link.index) {
@@ -76,7 +76,7 @@ export function memoryPort(first: Link, cable: Cable): MemoryPort {
       const socket = memorySocket(wanted, options, {
         now: cable.now,
         transmit,
-        isDecided: () => !ofHost.some((port) => port.isDeciding()),
+        isDecided: () => !hostPorts.some((port) => port.isDeciding()),
         forget: (closed) => sockets.delete(closed),
       })
       sockets.add(socket)
@@ -91,8 +91,8 @@ export function memoryPort(first: Link, cable: Cable): MemoryPort {
     heal: () => change({ carrier: true }),
     change,
     remove() {
-      tell(undefined)
-      for (const socket of [...sockets]) socket.lose(`${last.name} is gone`)
+      setLink(undefined)
+      for (const socket of [...sockets]) socket.lose(`${lastLink.name} is gone`)
     },
     freeze() {
       isFrozen = true
@@ -105,20 +105,20 @@ export function memoryPort(first: Link, cable: Cable): MemoryPort {
       if (!(link?.up && link.carrier)) return
       received++
       const frame = { bytes, truncated: false, linkIndex: link.index, packetType: PACKET_HOST, vlan: undefined, ...facts }
-      const hearing = [...sockets]
-      for (const socket of hearing) socket.arrive(frame)
-      for (const socket of hearing) if (!isFrozen || inKernel.has(socket)) socket.receive()
+      const receivers = [...sockets]
+      for (const socket of receivers) socket.arrive(frame)
+      for (const socket of receivers) if (!isFrozen || inKernel.has(socket)) socket.receive()
     },
     received: () => received,
     isDeciding: () => sockets.values().some((socket) => socket.isDeciding()),
     isBeside(ports) {
-      ofHost = ports
+      hostPorts = ports
     },
-    onChange(told) {
-      listeners.add(told)
-      return () => listeners.delete(told)
+    onChange(listener) {
+      listeners.add(listener)
+      return () => listeners.delete(listener)
     },
   }
-  ofHost = [self]
+  hostPorts = [self]
   return self
 }

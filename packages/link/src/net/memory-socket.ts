@@ -6,36 +6,38 @@ import type { GroupFilter } from '../wire/bpf.ts'
 import { ETHERTYPE_IPV6 } from '../wire/ethernet.ts'
 import { longestFrame, MAX_AGE_MS, MAX_REPEATED_AGE_MS, type PacketSocket, type PacketSocketOptions } from './packet-socket.ts'
 
-/** The side of the port. */
+/** A simulated packet socket, with the methods that its `MemoryPort` calls. */
 export interface MemorySocket extends PacketSocket {
   /** Keeps a frame as the kernel would, until `receive`; other EtherTypes are ignored. */
   arrive(frame: Omit<FrameFacts, 'ageMicros'>): void
-  /** A frame waits that may change answers. */
+  /** Whether a frame waits that may change answers. See `PacketSocketOptions.decides`. */
   isDeciding(): boolean
-  /** The link went away. */
+  /** Closes the socket because its link is gone, and calls `onClosed`. */
   lose(why: string): void
 }
 
 export interface MemorySocketPort {
-  /** Milliseconds. */
+  /** Returns the time in milliseconds. */
   now(): number
   /** Sends a frame, and returns whether the link accepted it. */
   transmit(frame: Uint8Array): boolean
-  /** No frame waits on this host that may change answers. */
+  /** It is false while a frame that may change answers waits on any socket of this host. */
   isDecided(): boolean
   forget(socket: MemorySocket): void
 }
 
 const ALL_IPV6_NODES = '33:33:00:00:00:01' as Mac // each link with IPv6 is in it
 
-/** The IPv6 frames that the kernel's filter accepts. */
-const isNeighbor = (b: Uint8Array): boolean => u8(b, 20) === 58 && (u8(b, 54) === 135 || u8(b, 54) === 136)
+/**
+ * Whether an IPv6 frame is ICMPv6 (58) with a neighbour solicitation (135) or advertisement (136), as the BPF filter requires.
+ */
+const isNeighborDiscovery = (b: Uint8Array): boolean => u8(b, 20) === 58 && (u8(b, 54) === 135 || u8(b, 54) === 136)
 
 /** Frames with the same key get the same answer. */
 const keyOf = ({ linkIndex, packetType, vlan, truncated, bytes }: FrameFacts): string =>
   [linkIndex, packetType, vlan, truncated, bytes].join()
 
-/** Checks frames as the real socket does. */
+/** Creates a socket that filters frames and caches answers as the real one does (open-packet-socket.ts, native/answers.c). */
 export function memorySocket(link: Link, options: PacketSocketOptions, port: MemorySocketPort): MemorySocket {
   const terms = { linkIndex: link.index, mac: macBytes(link.mac), maxAgeMicros: (options.maxAgeMs ?? MAX_AGE_MS) * 1000 }
   const limitAge = (maxAgeMs: number) => {
@@ -43,68 +45,68 @@ export function memorySocket(link: Link, options: PacketSocketOptions, port: Mem
   }
   const groups = new Set<Mac>([BROADCAST_MAC, ALL_IPV6_NODES])
   let filter: GroupFilter | undefined
-  /** Like a NIC and the kernel's filter; a NIC may receive more than it should. */
-  const hears = ({ bytes }: Pick<FrameFacts, 'bytes'>) => {
+  /** Filters multicast frames as the NIC and the kernel's filter do. A real NIC may let more through. */
+  const passesGroupFilter = ({ bytes }: Pick<FrameFacts, 'bytes'>) => {
     const toGroup = (u8(bytes, 0) & 1) === 1 // IEEE 802 §8.2: the I/G bit
     if (!toGroup) return true
     return groups.has(macAt(bytes, 0)) && (filter === undefined || filter.words.includes(u32(bytes, filter.offset)))
   }
   let match: FrameMatch | undefined
-  let open = true
+  let isOpen = true
   const waiting: { readonly frame: Omit<FrameFacts, 'ageMicros'>; readonly at: number }[] = []
   let isReading = false
-  /** Answers that were given, by the frames that got them. */
+  /** The cached answers, by `keyOf` of their request. */
   const answers = new Map<string, Uint8Array>()
-  /** The frame that onFrame has. */
-  let present: FrameFacts | undefined
-  /** The present frame was answered before onFrame, and so were all before it that waited with it. */
+  /** The frame that `onFrame` is handling. */
+  let currentFrame: FrameFacts | undefined
+  /** The cache has answered all frames of this `receive` so far. After its first miss it answers no more of them. */
   let isAnswered = true
-  const answerAtOnce = (frame: FrameFacts): boolean => {
-    const known = answers.size === 0 ? undefined : answers.get(keyOf(frame))
-    return known !== undefined && frame.ageMicros <= MAX_REPEATED_AGE_MS * 1000 && port.isDecided() && port.transmit(known)
+  const answerFromCache = (frame: FrameFacts): boolean => {
+    const cached = answers.size === 0 ? undefined : answers.get(keyOf(frame))
+    return cached !== undefined && frame.ageMicros <= MAX_REPEATED_AGE_MS * 1000 && port.isDecided() && port.transmit(cached)
   }
-  const take = (frame: FrameFacts) => {
+  const deliverFrame = (frame: FrameFacts) => {
     const bytes = frame.bytes.subarray(0, longestFrame(link))
-    const read = { ...frame, bytes, truncated: bytes.length < frame.bytes.length }
+    const received = { ...frame, bytes, truncated: bytes.length < frame.bytes.length }
     const isMatched = match === undefined || frameMatches(match, bytes)
-    if (isMatched) isAnswered &&= answerAtOnce(read)
-    const why = isMatched ? frameDrop(read, terms) : 'frame-not-matched'
+    if (isMatched) isAnswered &&= answerFromCache(received)
+    const why = isMatched ? frameDrop(received, terms) : 'frame-not-matched'
     if (why !== undefined) return options.onDrop(why, 1)
-    present = read
-    options.onFrame(read)
-    present = undefined
+    currentFrame = received
+    options.onFrame(received)
+    currentFrame = undefined
   }
   const socket: MemorySocket = {
     arrive(frame) {
-      const isHeard =
-        u16(frame.bytes, 12) === options.etherType && (options.etherType !== ETHERTYPE_IPV6 || isNeighbor(frame.bytes))
-      if (isHeard && hears(frame)) waiting.push({ frame, at: port.now() })
+      const isWantedType =
+        u16(frame.bytes, 12) === options.etherType && (options.etherType !== ETHERTYPE_IPV6 || isNeighborDiscovery(frame.bytes))
+      if (isWantedType && passesGroupFilter(frame)) waiting.push({ frame, at: port.now() })
     },
     receive() {
       if (isReading) return
       isReading = true
       isAnswered = true
       try {
-        for (let next = waiting.shift(); next !== undefined && open; next = waiting.shift())
-          take({ ...next.frame, ageMicros: Math.round((port.now() - next.at) * 1000) })
-        if (open) options.onRead?.()
+        for (let next = waiting.shift(); next !== undefined && isOpen; next = waiting.shift())
+          deliverFrame({ ...next.frame, ageMicros: Math.round((port.now() - next.at) * 1000) })
+        if (isOpen) options.onRead?.()
       } finally {
         isReading = false
       }
     },
     isDeciding: () => options.decides === true && waiting.length > 0,
     lose(why) {
-      if (!open) return
+      if (!isOpen) return
       socket.close()
       options.onClosed(why)
     },
-    send: (frame) => open && port.transmit(frame),
+    send: (frame) => isOpen && port.transmit(frame),
     answer(encode) {
-      if (!open || present === undefined) return false
+      if (!isOpen || currentFrame === undefined) return false
       if (isAnswered) return true
       const frame = encode()
       const isSent = port.transmit(frame)
-      if (isSent) answers.set(keyOf(present), frame.slice())
+      if (isSent) answers.set(keyOf(currentFrame), frame.slice())
       return isSent
     },
     forgetAnswers: () => answers.clear(),
@@ -122,7 +124,7 @@ export function memorySocket(link: Link, options: PacketSocketOptions, port: Mem
     limitAge,
     kernelDrops: () => 0,
     close() {
-      open = false
+      isOpen = false
       port.forget(socket)
     },
   }

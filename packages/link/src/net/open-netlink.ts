@@ -12,7 +12,7 @@ export interface NetlinkHandlers {
 }
 
 export interface Netlink {
-  /** To the kernel. False if it has no room for it now. */
+  /** Sends a request to the kernel. Returns false if it could not be queued. */
   send(bytes: Uint8Array): boolean
   close(): void
 }
@@ -20,21 +20,21 @@ export interface Netlink {
 export type OpenNetlink = (groups: number, handlers: NetlinkHandlers) => Netlink
 
 /** netlink(7): the kernel makes no datagram of a list larger than this. */
-const LONGEST_DATAGRAM = 32_768
-const RECEIVE_BUFFER = 1 << 20
-/** The relay passes an error on as a message of this length. */
+const MAX_DATAGRAM_BYTES = 32_768
+const RECEIVE_BUFFER_BYTES = 1 << 20
+/** The relay thread (native/relay.c) passes an errno on as a message of this length. */
 const ERRNO_BYTES = 4
 
 /**
- * A route netlink socket for events of these groups (RTMGRP_LINK and others), for routes only the default ones. Throws LinkFault
- * ADDON_MISSING, ADDON_UNUSABLE or SOCKET_REFUSED. With another `protocol` it serves for lists.
+ * Opens a netlink socket that receives the events of `groups`, such as RTMGRP_LINK. Route events pass only for default routes.
+ * With another `protocol` it serves for dumps. Throws LinkFault ADDON_MISSING, ADDON_UNUSABLE or SOCKET_REFUSED.
  */
 export function openNetlink(groups: number, { onDatagram, onError }: NetlinkHandlers, protocol: number = NETLINK_ROUTE): Netlink {
   const { Socket } = loadNative()
   let native: NativeSocket | undefined
   try {
     native = new Socket(AF_NETLINK, SOCK_RAW, protocol)
-    native.setOption(SOL_SOCKET, SO_RCVBUF, RECEIVE_BUFFER)
+    native.setOption(SOL_SOCKET, SO_RCVBUF, RECEIVE_BUFFER_BYTES)
     native.attachFilter(defaultRoutesFilter())
     native.bind(netlinkAddress(groups)) // before any request, so that no event is missed in between
     native.relayNetlink()
@@ -44,7 +44,7 @@ export function openNetlink(groups: number, { onDatagram, onError }: NetlinkHand
     throw new LinkFault('SOCKET_REFUSED', `Links cannot be watched: no netlink socket (${errno}).`, errno)
   }
   const socket = native
-  const close = readMessages(socket, LONGEST_DATAGRAM, {
+  const close = readMessages(socket, MAX_DATAGRAM_BYTES, {
     onMessage({ bytes }) {
       if (bytes.length === ERRNO_BYTES) onError(getSystemErrorName(-Buffer.from(bytes).readInt32LE()))
       else onDatagram(bytes)

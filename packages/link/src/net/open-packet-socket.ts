@@ -32,49 +32,49 @@ import {
 import { createRests } from './rests.ts'
 import { packetAddress, packetAddressLink } from './sockaddr.ts'
 
-/** The wanted size; the kernel gives at most net.core.rmem_max. */
-const RECEIVE_BUFFER = 1 << 20
+/** The kernel caps this size at net.core.rmem_max. */
+const RECEIVE_BUFFER_BYTES = 1 << 20
 /** How often a link that went down is checked for its existence. */
-const LOOK_AGAIN_MS = 200
+const LINK_CHECK_INTERVAL_MS = 200
 
 /**
- * AF_PACKET on this thread's loop, in this thread's network namespace. No call waits for the RTNL lock or a grace period.
- * Frames are dated only from a moment after the first socket of the machine requested it: until then all seem new.
- * Throws LinkFault: ADDON_MISSING, ADDON_UNUSABLE, SOCKET_REFUSED, LINK_GONE.
+ * Opens an AF_PACKET socket on this thread's event loop, in its network namespace. No call waits for the RTNL lock or an RCU
+ * grace period. The kernel starts timestamping a moment after the machine's first socket has asked for it, and until then all
+ * frames seem new. Throws LinkFault: ADDON_MISSING, ADDON_UNUSABLE, SOCKET_REFUSED, LINK_GONE.
  */
 export const openPacketSocket: OpenPacketSocket = (link, options) => openOn(backgroundClock, link, options)
 
 function openOn(clock: Clock, link: Link, options: PacketSocketOptions): PacketSocket {
   const { etherType } = options
-  const native = bound(link, etherType, RECEIVE_BUFFER)
-  const matched = new KernelMatch(native, etherType, () => bound(link, etherType, 0))
+  const native = openBoundSocket(link, etherType, RECEIVE_BUFFER_BYTES)
+  const kernelMatch = new KernelMatch(native, etherType, () => openBoundSocket(link, etherType, 0))
   const terms = { linkIndex: link.index, mac: macBytes(link.mac), maxAgeMicros: (options.maxAgeMs ?? MAX_AGE_MS) * 1000 }
   const limitAge = (maxAgeMs: number) => {
     terms.maxAgeMicros = maxAgeMs * 1000
   }
-  let stopLooking: (() => void) | undefined
-  let open = true
-  /** The frame that onFrame has. */
-  let present: Message | undefined
+  let cancelLinkCheck: (() => void) | undefined
+  let isOpen = true
+  /** The frame that `onFrame` is handling, to which `answer` replies. */
+  let currentFrame: Message | undefined
   if (options.decides === true) native.decides()
-  const rest =
-    options.restMs === undefined ? undefined : createRests(clock, options.restMs, (rests) => open && native.rest(rests))
+  const pauseIfBusy =
+    options.restMs === undefined ? undefined : createRests(clock, options.restMs, (isPaused) => isOpen && native.rest(isPaused))
 
-  const stop = readMessages(native, longestFrame(link), {
+  const stopReading = readMessages(native, longestFrame(link), {
     onMessage(message) {
-      stopLooking?.()
-      present = message
+      cancelLinkCheck?.()
+      currentFrame = message
       const why = frameDrop(message, terms)
       if (why === undefined) options.onFrame(message)
       else options.onDrop(why, 1)
     },
     onUnmatched: (count) => options.onDrop('frame-not-matched', count),
     onError(errno) {
-      if (errno === 'ENETDOWN') lookAtLink()
+      if (errno === 'ENETDOWN') checkLinkExists()
       else fail(`reading from ${link.name} failed: ${errno}`)
     },
     onRead(frames) {
-      rest?.(frames)
+      pauseIfBusy?.(frames)
       options.onRead?.()
     },
   })
@@ -85,14 +85,14 @@ function openOn(clock: Clock, link: Link, options: PacketSocketOptions): PacketS
     packetSocket: native,
     openIpv6Socket: () => new (loadNative().Socket)(AF_INET6, SOCK_DGRAM, 0),
     onJoined: (group, errno) =>
-      options.onJoined?.(group, errno === undefined ? undefined : refusal(link, errno, 'multicast group')),
+      options.onJoined?.(group, errno === undefined ? undefined : toLinkFault(link, errno, 'multicast group')),
   })
 
   const close = () => {
-    open = false
-    stopLooking?.()
-    stop()
-    matched.close()
+    isOpen = false
+    cancelLinkCheck?.()
+    stopReading()
+    kernelMatch.close()
     memberships.close()
   }
   const fail = (why: string) => {
@@ -100,59 +100,59 @@ function openOn(clock: Clock, link: Link, options: PacketSocketOptions): PacketS
     options.onClosed(why)
   }
   /**
-   * A link that is only switched off keeps its socket for its return. A removed one reports the same ENETDOWN, and disappears a little
-   * later without another event.
+   * Polls after ENETDOWN whether the link still exists. A link that is only down keeps its socket. A deleted one reports the same
+   * errno, and disappears a little later without another event.
    */
-  const lookAtLink = () => {
-    if (!open) return
-    stopLooking?.()
+  const checkLinkExists = () => {
+    if (!isOpen) return
+    cancelLinkCheck?.()
     if (packetAddressLink(native.address()) !== link.index) fail(`${link.name} is gone`)
-    else stopLooking = clock.after(LOOK_AGAIN_MS, lookAtLink)
+    else cancelLinkCheck = clock.after(LINK_CHECK_INTERVAL_MS, checkLinkExists)
   }
 
   return {
     send(frame) {
       try {
-        return open && native.send(frame)
+        return isOpen && native.send(frame)
       } catch {
         return false
       }
     },
     answer(encode) {
-      if (!open || present === undefined) return false
+      if (!isOpen || currentFrame === undefined) return false
       try {
-        return present.answered || native.answer(present.number, encode(), MAX_REPEATED_AGE_MS * 1000)
+        return currentFrame.answered || native.answer(currentFrame.number, encode(), MAX_REPEATED_AGE_MS * 1000)
       } catch {
         return false
       }
     },
     forgetAnswers() {
-      if (open) native.forget()
+      if (isOpen) native.forget()
     },
     match(match) {
-      if (!open) return
+      if (!isOpen) return
       try {
-        matched.set(match)
+        kernelMatch.set(match)
       } catch (error) {
         fail(`the filter of ${link.name} was refused: ${errnoOf(error)}`)
       }
     },
     join(group) {
-      if (open) memberships.join(group)
+      if (isOpen) memberships.join(group)
     },
     leave(group) {
-      if (open) memberships.leave(group)
+      if (isOpen) memberships.leave(group)
     },
     filterGroups(filter) {
-      if (open) native.attachFilter(filter === undefined ? frameFilter(etherType) : groupFilter(etherType, filter))
+      if (isOpen) native.attachFilter(filter === undefined ? frameFilter(etherType) : groupFilter(etherType, filter))
     },
     receive() {
-      if (open) native.receive()
+      if (isOpen) native.receive()
     },
     limitAge,
     kernelDrops() {
-      if (!open) return 0
-      const { dropped, unmatched } = matched.counts()
+      if (!isOpen) return 0
+      const { dropped, unmatched } = kernelMatch.counts()
       if (unmatched > 0) options.onDrop('frame-not-matched', unmatched)
       return dropped
     },
@@ -161,16 +161,16 @@ function openOn(clock: Clock, link: Link, options: PacketSocketOptions): PacketS
 }
 
 /**
- * In this order: a socket of protocol 0 receives nothing, so no foreign frame comes in before the filter exists, and none without its date
- * and tag. Binding such a socket does not wait for a grace period either.
+ * Opens a socket, sets its options, and binds it last. Until then it has protocol 0 and receives nothing, so no frame arrives
+ * unfiltered, or without its timestamp and VLAN tag. Binding such a socket does not wait for an RCU grace period either.
  */
-function bound(link: Link, etherType: number, buffer: number): NativeSocket {
+function openBoundSocket(link: Link, etherType: number, bufferBytes: number): NativeSocket {
   const { Socket } = loadNative()
   let native: NativeSocket | undefined
   try {
     native = new Socket(AF_PACKET, SOCK_RAW, 0)
     native.attachFilter(frameFilter(etherType))
-    native.setOption(SOL_SOCKET, SO_RCVBUF, buffer)
+    native.setOption(SOL_SOCKET, SO_RCVBUF, bufferBytes)
     native.setOption(SOL_SOCKET, SO_PRIORITY, TC_PRIO_INTERACTIVE)
     native.setOption(SOL_SOCKET, SO_TIMESTAMPNS, 1)
     native.setOption(SOL_PACKET, PACKET_AUXDATA, 1)
@@ -178,11 +178,11 @@ function bound(link: Link, etherType: number, buffer: number): NativeSocket {
     return native
   } catch (error) {
     native?.close()
-    throw refusal(link, errnoOf(error))
+    throw toLinkFault(link, errnoOf(error))
   }
 }
 
-function refusal(link: Link, errno: string | undefined, what = 'packet socket'): LinkFault {
+function toLinkFault(link: Link, errno: string | undefined, what = 'packet socket'): LinkFault {
   if (errno === 'ENODEV') return new LinkFault('LINK_GONE', `There is no ${link.name} (index ${link.index}) any more.`, errno)
   const hint = errno === 'EPERM' ? 'packet sockets need CAP_NET_RAW' : `the kernel said ${errno}`
   return new LinkFault('SOCKET_REFUSED', `No ${what} on ${link.name}: ${hint}.`, errno)

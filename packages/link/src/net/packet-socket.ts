@@ -15,33 +15,36 @@ export interface ReceivedFrame {
 }
 
 /**
- * Older frames are dropped. Linux sends three requests for a neighbour, a second apart, and accepts an answer to any of them: a speaker
- * that had no CPU is still in time for the first. Gossip moves its addresses after five seconds at the earliest.
+ * By default, frames that have waited longer are dropped. Linux sends three ARP requests a second apart, and accepts an answer to
+ * any of them, so a stalled speaker is in time for this long. Gossip moves its IPs after five seconds at the earliest.
  */
 export const MAX_AGE_MS = 3_000
 
-/** The program decides about older frames, even if an equal one got an answer: it may drop them. */
+/** A request that has waited longer is not answered from the cache, because the program may want to drop it. */
 export const MAX_REPEATED_AGE_MS = 100
 
 /** Bytes that are read of a frame, with its Ethernet header: some more than the MTU, for a tag, and for an MTU that grows. */
 export const longestFrame = (link: Link): number => Math.min(link.mtu + 64, 65_536)
 
 export interface PacketSocketOptions {
-  /** Only neighbour solicitations and advertisements of IPv6 (0x86dd) are received. */
+  /** The EtherType to receive. With IPv6 (0x86dd), only neighbour solicitations and advertisements are received. */
   readonly etherType: number
   readonly onFrame: (frame: ReceivedFrame) => void
   readonly onDrop: (why: FrameDrop, count: number) => void
-  /** No more frames are waiting, or none of the present batch. */
+  /** Called after each batch of frames. */
   readonly onRead?: (() => void) | undefined
   /** The link went away or the kernel refused: the socket is closed already. */
   readonly onClosed: (why: string) => void
   /** The kernel has joined a group, or refused it. The socket tries a refused group again every few seconds. */
   readonly onJoined?: ((group: Mac, fault: LinkFault | undefined) => void) | undefined
-  /** The first limit of age; default: MOST_AGE_MS. */
+  /** Older frames are dropped, until `limitAge` changes the limit. The default is MAX_AGE_MS. */
   readonly maxAgeMs?: number | undefined
-  /** Its frames may change answers: while one waits, no socket of this thread answers before onFrame. */
+  /**
+   * This socket's frames, such as heartbeats, may change answers. While one waits, no socket of this thread answers from its
+   * cache.
+   */
   readonly decides?: boolean
-  /** While many frames come, they wait for up to so long, or for `receive`. undefined: each is passed on at once. */
+  /** Under load, frames wait up to this long, or until `receive`, which saves wake-ups. By default each is passed on at once. */
   readonly restMs?: number
 }
 
@@ -50,24 +53,23 @@ export interface PacketSocket {
   /** Returns false if the kernel refused it (link down, queue full). */
   send(frame: Uint8Array): boolean
   /**
-   * Sends the answer to a frame, from inside its onFrame. Frames with the same bytes get the same answer at once, before onFrame, until
-   * `forgetAnswers`: this takes half the time. For such a frame `encode` is not called.
+   * Sends and caches the answer to a frame. Call it from inside `onFrame`. Later frames with the same bytes are answered from the
+   * cache before `onFrame`, which takes half the time. For such a frame `encode` is not called.
    */
   answer(encode: () => Uint8Array): boolean
-  /** Something has changed on which answers depend. */
+  /** Clears the cache of answers. Call it whenever an answer may have changed. */
   forgetAnswers(): void
-  /** undefined: everything of the EtherType passes. */
+  /** Drops the frames that do not match. With undefined, all frames of the EtherType pass. */
   match(match: FrameMatch | undefined): void
   /**
-   * Makes the NIC accept frames to this group too: by default it accepts those to its own MAC and to all. A solicited-node group of IPv6
-   * is joined like by other programs, so that the kernel reports it to switches (MLD), which forward only reported groups to this port.
-   * It returns at once, and onJoined gets the outcome.
+   * Makes the NIC accept frames to a multicast group. A solicited-node group is joined at the IPv6 level, so that the kernel
+   * reports it by MLD: a snooping switch forwards only reported groups. It returns at once, and `onJoined` gets the outcome.
    */
   join(group: Mac): void
   leave(group: Mac): void
-  /** The kernel drops other frames to groups before they wake the program, uncounted. undefined: all are received. */
+  /** Makes the kernel drop the multicast frames that fail the filter, without counting them. With undefined, all pass. */
   filterGroups(filter: GroupFilter | undefined): void
-  /** Passes on the waiting frames now: for an answer that must not be older than the last frame. From inside onFrame it does nothing. */
+  /** Delivers the waiting frames now, for a decision that must not miss any of them. From inside `onFrame` it does nothing. */
   receive(): void
   /** From now on frames older than this are dropped. */
   limitAge(maxAgeMs: number): void
@@ -79,5 +81,5 @@ export interface PacketSocket {
   close(): void
 }
 
-/** Real sockets and the memory twin both have this type. Throws a fault if the socket is not available. */
+/** Opens a real or a simulated socket. Throws a LinkFault if it is not available. */
 export type OpenPacketSocket = (link: Link, options: PacketSocketOptions) => PacketSocket

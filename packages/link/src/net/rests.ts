@@ -1,34 +1,37 @@
 import type { Clock } from '@clarion/program/clock'
 
-/** The end of a rest is a wake-up too, so a rest saves nothing unless more frames than these arrive during it. */
-const FRAMES_PER_REST = 2
-/** So many frames beyond that rate make a socket busy. The heartbeats of a few nodes may arrive together by chance. */
-const BURST = 8
-/** Node's timers fire up to so much early, which is not worth another wait. */
+/** The end of a pause is a wake-up too, so a pause saves nothing unless more frames than this arrive during it. */
+const FRAMES_PER_PAUSE = 2
+/**
+ * A socket is busy once it is this many frames ahead of that rate. The heartbeats of a few nodes may arrive together by chance.
+ */
+const BURST_FRAMES = 8
+/** Node's timers fire up to this much early, which is not worth another wait. */
 const EARLY_MS = 2
 
 /**
- * A busy socket rests after each reading, because every wake-up costs more than reading another frame. `rest` makes it rest, or ends that.
- * Returns the function to call after each reading.
+ * Pauses a busy socket for `pauseMs` after a read, so that frames are read in batches: a wake-up costs more than reading another
+ * frame. Returns the function to call after each read.
  */
-export function createRests(clock: Clock, restMs: number, rest: (rests: boolean) => void): (frames: number) => void {
+export function createRests(clock: Clock, pauseMs: number, setPaused: (isPaused: boolean) => void): (frames: number) => void {
   let readAt = Number.NEGATIVE_INFINITY
+  // A leaky bucket: each frame adds one, and FRAMES_PER_PAUSE drain away in each `pauseMs`.
   let surplus = 0
-  let isResting = false
-  const wake = () => {
-    const leftMs = readAt + restMs - clock.now() // others have read it meanwhile, by `receive`
-    if (leftMs > EARLY_MS) return void clock.after(leftMs, wake)
-    isResting = false
-    rest(false)
+  let isPaused = false
+  const endPause = () => {
+    const leftMs = readAt + pauseMs - clock.now() // A call of `receive` during the pause extends it.
+    if (leftMs > EARLY_MS) return void clock.after(leftMs, endPause)
+    isPaused = false
+    setPaused(false)
   }
   return (frames) => {
     const now = clock.now()
-    const allowed = (FRAMES_PER_REST * (now - readAt)) / restMs
-    surplus = Math.min(2 * BURST, Math.max(0, surplus - allowed) + frames)
+    const drained = (FRAMES_PER_PAUSE * (now - readAt)) / pauseMs
+    surplus = Math.min(2 * BURST_FRAMES, Math.max(0, surplus - drained) + frames)
     readAt = now
-    if (isResting || surplus <= BURST) return
-    isResting = true
-    rest(true)
-    clock.after(restMs, wake)
+    if (isPaused || surplus <= BURST_FRAMES) return
+    isPaused = true
+    setPaused(true)
+    clock.after(pauseMs, endPause)
   }
 }

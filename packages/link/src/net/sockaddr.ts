@@ -47,7 +47,7 @@ export function solicitedNodeMembership(linkIndex: number, group: Mac): Uint8Arr
   return bytes
 }
 
-/** The interface of a sockaddr_ll: -1 once it is gone. */
+/** Returns the interface index of a sockaddr_ll. The kernel reports -1 once the interface is deleted. */
 export function packetAddressLink(address: Uint8Array): number {
   return new DataView(address.buffer, address.byteOffset).getInt32(4, LITTLE_ENDIAN)
 }

@@ -3,7 +3,7 @@ import { AF_PACKET, SOCK_RAW } from './linux.ts'
 import { loadNative } from './native.ts'
 import { openNetlink } from './open-netlink.ts'
 
-/** Why this process gets no packet socket; undefined: it gets one. On no link, so it receives nothing. */
+/** Tests whether this process may open a packet socket, and returns the fault if not. The test socket receives nothing. */
 export function packetSocketFault(): LinkFault | undefined {
   return faultOf(() => {
     try {
@@ -16,7 +16,7 @@ export function packetSocketFault(): LinkFault | undefined {
   })
 }
 
-/** Why links cannot be listed and watched here; undefined: they can. */
+/** Tests whether this process may open the netlink socket that lists and watches links, and returns the fault if not. */
 export function netlinkFault(): LinkFault | undefined {
   return faultOf(() => openNetlink(0, { onDatagram() {}, onError() {} }).close())
 }

@@ -15,34 +15,42 @@ import { LinkFault } from './link-fault.ts'
 import type { OpenNetlink } from './open-netlink.ts'
 
 export interface WatchIpSettingsOptions {
-  /** By the link's index; first when all are known, then on every change. */
+  /** Gets the settings by link index: first when all are known, then after every change. */
   readonly onChange: (settings: ReadonlyMap<number, IpSettings>) => void
   readonly onFault: (fault: LinkFault) => void
   readonly signal: AbortSignal
   readonly clock?: Clock | undefined
 }
 
-/** Listed this often even without events: events can be lost silently. */
-const LIST_AGAIN_MS = 10_000
-/** Events come in crowds: they cause at most one listing a second, the first at once. */
-const PAUSE_MS = 1_000
-/** The next listing waits for so many times the duration of the last one: a router may have a million routes, an IPVS node 10,000 addresses. */
+/** The settings are relisted this often even without an event, because events can be lost silently. */
+const RELIST_INTERVAL_MS = 10_000
+/** Events come in bursts. The first causes a listing at once, and later listings begin at least this far apart. */
+const MIN_LIST_INTERVAL_MS = 1_000
+/**
+ * The next listing also waits for this many times the duration of the last one, to bound the CPU use. A router may have a million
+ * routes, and an IPVS node 10,000 addresses.
+ */
 const PAUSE_FACTOR = 20
-/** The answer was lost with a full queue, or the kernel still works on the former list. */
-const UNANSWERED_MS = 1_000
+/**
+ * After this long without a reply the listing restarts. A full queue has lost the reply, or the kernel is busy with a former
+ * dump.
+ */
+const REPLY_TIMEOUT_MS = 1_000
 
-interface Found {
+interface CollectedSettings {
   readonly addresses: LinkAddress[]
   readonly gateways: Ip[]
   defaultRoutes?: DefaultRoute[]
   routed?: LinkAddress[]
 }
 
+/** A listing in progress. It consists of three netlink dumps: addresses, IPv4 routes and IPv6 routes. */
 interface Listing {
   readonly sequence: number
   /** Lists that are still to be requested: the kernel makes one at a time for each socket. */
   readonly next: readonly ('addresses' | Family)[]
-  readonly found: Map<number, Found>
+  /** The settings so far, by link index. */
+  readonly found: Map<number, CollectedSettings>
   /** The subnets that have a route so far. */
   readonly subnets: Set<string>
   readonly interrupted: boolean
@@ -54,7 +62,7 @@ export function watchIpSettings(
   { onChange, onFault, signal, clock = backgroundClock }: WatchIpSettingsOptions,
 ): void {
   if (signal.aborted) return
-  let told: ReadonlyMap<number, IpSettings> | undefined
+  let lastReported: ReadonlyMap<number, IpSettings> | undefined
   let listing: Listing | undefined
   let sequence = 0
   let startedAt = 0
@@ -68,41 +76,41 @@ export function watchIpSettings(
     cancel = clock.after(ms, () => {
       isOutdated = false
       startedAt = clock.now()
-      ask({ sequence, next: ['addresses', 'ipv4', 'ipv6'], found: new Map(), subnets: new Set(), interrupted: false })
+      requestNextDump({ sequence, next: ['addresses', 'ipv4', 'ipv6'], found: new Map(), subnets: new Set(), interrupted: false })
     })
   }
   const onNotification = () => {
     if (listing === undefined && !isOutdated) listAfter(Math.max(0, notBefore - clock.now()))
     isOutdated = true
   }
-  const ask = ({ next: [what, ...next], ...rest }: Listing) => {
-    if (what === undefined) return finish(rest)
+  const requestNextDump = ({ next: [dump, ...next], ...rest }: Listing) => {
+    if (dump === undefined) return finishListing(rest)
     listing = { ...rest, next, sequence: ++sequence }
-    netlink.send(what === 'addresses' ? encodeAddressDump(sequence) : encodeRouteDump(sequence, what))
-    listAfter(UNANSWERED_MS)
+    netlink.send(dump === 'addresses' ? encodeAddressDump(sequence) : encodeRouteDump(sequence, dump))
+    listAfter(REPLY_TIMEOUT_MS)
   }
-  const finish = ({ found, interrupted }: Omit<Listing, 'next'>) => {
+  const finishListing = ({ found, interrupted }: Omit<Listing, 'next'>) => {
     listing = undefined
     const now = clock.now()
-    notBefore = Math.max(startedAt + PAUSE_MS, now + PAUSE_FACTOR * (now - startedAt))
-    listAfter(isOutdated || interrupted ? notBefore - now : Math.max(LIST_AGAIN_MS, notBefore - now))
+    notBefore = Math.max(startedAt + MIN_LIST_INTERVAL_MS, now + PAUSE_FACTOR * (now - startedAt))
+    listAfter(isOutdated || interrupted ? notBefore - now : Math.max(RELIST_INTERVAL_MS, notBefore - now))
     // An interrupted list may lack objects that existed all the time.
-    if (told !== undefined && (interrupted || sameSettings(told, found))) return
-    told = found
+    if (lastReported !== undefined && (interrupted || sameSettings(lastReported, found))) return
+    lastReported = found
     onChange(found)
   }
-  const take = (message: NetlinkMessage) => {
+  const handleMessage = (message: NetlinkMessage) => {
     if (!message.multi && message.kind !== 'error') return onNotification()
     if (listing === undefined || message.sequence !== listing.sequence) return // an abandoned list
     if (message.interrupted) listing = { ...listing, interrupted: true }
     if (message.kind === 'address') {
       const { linkIndex, ...address } = message.address
-      const { addresses } = ofLink(listing, linkIndex)
+      const { addresses } = settingsOfLink(listing, linkIndex)
       if (addresses.length < MAX_ADDRESSES) addresses.push(address)
     } else if (message.kind === 'route') {
       for (const gateway of message.gateways) addGateway(listing, gateway)
       if (message.subnet !== undefined) addRoute(listing, message.subnet)
-    } else if (message.kind === 'done' || message.kind === 'error') ask(listing) // a kernel without a family has none of its routes
+    } else if (message.kind === 'done' || message.kind === 'error') requestNextDump(listing) // a kernel without a family has none of its routes
   }
   const netlink = open(RTMGRP_ADDRESSES | RTMGRP_ROUTES, {
     onDatagram(bytes) {
@@ -112,8 +120,8 @@ export function watchIpSettings(
         onNotification()
         return
       }
-      for (const message of messages) take(message)
-      if (listing !== undefined) listAfter(UNANSWERED_MS)
+      for (const message of messages) handleMessage(message)
+      if (listing !== undefined) listAfter(REPLY_TIMEOUT_MS)
     },
     /** ENOBUFS: the queue was full, and further messages are lost (netlink(7)). */
     onError(errno) {
@@ -133,25 +141,25 @@ export function watchIpSettings(
 }
 
 function addGateway(listing: Listing, { linkIndex, isGeneral, ...route }: GatewayMessage): void {
-  const settings = ofLink(listing, linkIndex)
+  const settings = settingsOfLink(listing, linkIndex)
   const { gateways, defaultRoutes = [] } = settings
   if (gateways.length < MAX_ADDRESSES && !gateways.includes(route.ip)) gateways.push(route.ip)
   if (isGeneral && defaultRoutes.length < MAX_ADDRESSES) settings.defaultRoutes = [...defaultRoutes, route]
 }
 
-/** The kernel lists the routes to one subnet in the order in which it prefers them. */
+/** Records only the first route to each subnet, because the kernel lists them in the order in which it prefers them. */
 function addRoute(listing: Listing, { linkIndex, ...subnet }: AddressMessage): void {
-  const [settings, name] = [ofLink(listing, linkIndex), `${subnet.ip}/${subnet.prefixLength}`]
+  const [settings, name] = [settingsOfLink(listing, linkIndex), `${subnet.ip}/${subnet.prefixLength}`]
   const { routed = [] } = settings
   if (listing.subnets.has(name) || routed.length >= MAX_ADDRESSES) return
   listing.subnets.add(name)
   settings.routed = [...routed, subnet]
 }
 
-function ofLink({ found }: Listing, linkIndex: number) {
-  const known = found.get(linkIndex) ?? { addresses: [], gateways: [] }
-  found.set(linkIndex, known)
-  return known
+function settingsOfLink({ found }: Listing, linkIndex: number) {
+  const settings = found.get(linkIndex) ?? { addresses: [], gateways: [] }
+  found.set(linkIndex, settings)
+  return settings
 }
 
 function sameSettings(a: ReadonlyMap<number, IpSettings>, b: ReadonlyMap<number, IpSettings>): boolean {

@@ -9,71 +9,74 @@ import { type OpenNetlink, openNetlink } from './open-netlink.ts'
 import { watchIpSettings } from './watch-ip-settings.ts'
 
 export interface WatchLinksOptions {
-  /** Every link of this network namespace by its index; first when all are known, then on every change. */
+  /** Gets every link of this network namespace by its index: first when all are known, then after every change. */
   readonly onChange: (links: ReadonlyMap<number, Link>) => void
-  /** A fault; the watch continues. */
+  /** Reports an error, after which the watch continues. */
   readonly onFault: (fault: LinkFault) => void
   /** Ends the watch. */
   readonly signal: AbortSignal
   readonly clock?: Clock | undefined
 }
 
-/** Throws LinkFault if netlink is not available. Its memory twin: `memoryHost`. */
+/** Throws LinkFault if netlink is not available. `memoryHost` has an implementation in memory. */
 export type WatchLinks = (options: WatchLinksOptions) => void
 
 /** All links are listed this often even without events: events can be lost silently. */
-const LIST_AGAIN_MS = 10_000
-/** After a failed listing: the kernel may still be busy with the last one (EBUSY), or links come and go in crowds. */
+const RELIST_INTERVAL_MS = 10_000
+/** The delay after a failed listing. The kernel may still be busy with the last one (EBUSY), or many links may be changing. */
 const RETRY_MS = 100
-/** If the queue was full the answer is lost too, and only the first loss is reported (net/netlink/af_netlink.c, NETLINK_S_CONGESTED). */
-const UNANSWERED_MS = 1_000
+/**
+ * A listing without a reply is repeated after this time. A full queue drops the reply too, and the kernel reports only its first
+ * loss (net/netlink/af_netlink.c, NETLINK_S_CONGESTED).
+ */
+const REPLY_TIMEOUT_MS = 1_000
 
 /** Lists the links, then follows their events (rtnetlink(7)): up, carrier, MAC, name, master, removal; addresses and default routes. */
 export const watchLinks: WatchLinks = (options) => {
   let links: ReadonlyMap<number, Link> | undefined
   let settings: ReadonlyMap<number, IpSettings> | undefined
-  const tell = () => {
+  const reportMerged = () => {
     if (links === undefined || settings === undefined) return
-    const known = new Map(links)
-    for (const [index, ofLink] of settings) {
+    const merged = new Map(links)
+    for (const [index, ipSettings] of settings) {
       const link = links.get(index)
-      if (link !== undefined) known.set(index, { ...link, ...ofLink })
+      if (link !== undefined) merged.set(index, { ...link, ...ipSettings })
     }
-    options.onChange(known)
+    options.onChange(merged)
   }
   // Two sockets: the event of a pulled cable does not wait behind a long list of routes.
   watchLinksAlone(openNetlink, {
     ...options,
-    onChange(now) {
-      links = now
-      tell()
+    onChange(latest) {
+      links = latest
+      reportMerged()
     },
   })
   watchIpSettings(openNetlink, {
     ...options,
-    onChange(now) {
-      settings = now
-      tell()
+    onChange(latest) {
+      settings = latest
+      reportMerged()
     },
   })
 }
 
-/** The links without their IP settings, over any netlink. */
+/** Watches the links without their addresses and routes. */
 export function watchLinksAlone(
   open: OpenNetlink,
   { onChange, onFault, signal, clock = backgroundClock }: WatchLinksOptions,
 ): void {
   if (signal.aborted) return
   let table = NO_LINKS
-  let told: ReadonlyMap<number, Link> | undefined
+  let lastReported: ReadonlyMap<number, Link> | undefined
   let sequence = 0
   let cancel: () => void = () => {}
 
   const awaitAnswer = () => {
     cancel()
-    cancel = clock.after(UNANSWERED_MS, () => {
+    cancel = clock.after(REPLY_TIMEOUT_MS, () => {
       if (table.listing?.begun === false) list()
-      else cancel = clock.after(LIST_AGAIN_MS - UNANSWERED_MS, list)
+      else cancel = clock.after(RELIST_INTERVAL_MS - REPLY_TIMEOUT_MS, list)
     })
   }
   const list = () => {
@@ -95,11 +98,11 @@ export function watchLinksAlone(
       if (changes.listed === 'again') listSoon()
       // The answer waits behind an abandoned list. Another request would abandon it too, and a slow reader would never catch up.
       else if (table.listing?.begun === false && messages.some(({ multi }) => multi)) awaitAnswer()
-      if (told === undefined && changes.listed !== 'whole') return
-      const { added, removed, changed } = diffLinks(told ?? new Map(), table.links)
-      if (told !== undefined && added.length + removed.length + changed.length === 0) return
-      told = table.links
-      onChange(told)
+      if (lastReported === undefined && changes.listed !== 'whole') return
+      const { added, removed, changed } = diffLinks(lastReported ?? new Map(), table.links)
+      if (lastReported !== undefined && added.length + removed.length + changed.length === 0) return
+      lastReported = table.links
+      onChange(lastReported)
     },
     /** ENOBUFS: the queue was full, and further messages are lost (netlink(7)). */
     onError(errno) {

@@ -1,3 +1,4 @@
+/** Chooses the interfaces on which a speaker may announce. Such a link is said to "count". */
 import { hasAddress, hasIpv4 } from './evaluate-link.ts'
 import type { Link } from './link.ts'
 
@@ -52,10 +53,10 @@ export const DEFAULT_EXCLUDE: readonly RegExp[] = [
 const POD_NETWORKS =
   /^(kube-bridge|antrea-.+|ovn0|ovn-k8s-.+|mirror0|weave|datapath|vxlan(-v6)?\.calico|bpf(in|out)\.cali|cilium_.+)$/
 
-/** These links stand on another one and are on its LAN. */
+/** Links of these kinds are stacked on a parent link, and share its LAN. */
 const CHILD_KINDS: ReadonlySet<string | undefined> = new Set(['macvlan', 'macvtap', 'ipvlan'])
 
-/** Netlink's value if there is no address of six bytes (tunnels, InfiniBand). */
+/** The MAC that link-message.ts gives a link without an address of six bytes, such as a tunnel or InfiniBand. */
 const NO_MAC = '00:00:00:00:00:00'
 
 /**
@@ -75,7 +76,7 @@ export function countingLinks(
   const onlyByName = new Set<number>()
   for (const link of all) {
     const unlessNamed = whyOnlyByName(link, vrfs, avoidsPods)
-    const why = refusal(link, exclude, vrfs) ?? (named.has(link.name) ? undefined : unlessNamed)
+    const why = whyIgnored(link, exclude, vrfs) ?? (named.has(link.name) ? undefined : unlessNamed)
     if (why !== undefined) ignored.push({ link, why })
     else {
       counting.push(link)
@@ -83,15 +84,15 @@ export function countingLinks(
     }
   }
   const byDefault = counting.filter(({ index }) => !onlyByName.has(index))
-  for (const { index } of findSecondLinks(byDefault)) onlyByName.add(index)
+  for (const { index } of findRedundantLinks(byDefault)) onlyByName.add(index)
   return { counting, ignored, onlyByName }
 }
 
 /** Whether the link would count if an advertisement named it. */
 export const countsByName = (why: LinkRefusal): boolean => why === 'LinkInVrf' || why === 'LinkOfPodNetwork'
 
-/** The operator's choice comes before properties of the link: only the first reason is shown. */
-function refusal(link: Link, exclude: readonly NamePattern[], vrfs: ReadonlySet<number>): LinkRefusal | undefined {
+/** Returns the first reason against the link. The operator's exclusion is checked early, because only one reason is shown. */
+function whyIgnored(link: Link, exclude: readonly NamePattern[], vrfs: ReadonlySet<number>): LinkRefusal | undefined {
   if (link.loopback) return 'LinkIsLoopback'
   if (exclude.some((pattern) => matchesName(pattern, link.name))) return 'LinkExcluded'
   if (!link.up) return 'LinkDown'
@@ -101,27 +102,31 @@ function refusal(link: Link, exclude: readonly NamePattern[], vrfs: ReadonlySet<
   return link.mac === NO_MAC ? 'LinkHasNoMac' : undefined
 }
 
-/** A VRF has no route to the pods unless the operator has made one, so its NIC must not draw clients away from another NIC. */
+/**
+ * Says why the link counts only if an advertisement names it. A VRF has no route to the pods unless the operator has made one, so
+ * its NIC must not draw clients away from another NIC.
+ */
 function whyOnlyByName(link: Link, vrfs: ReadonlySet<number>, avoidsPods: boolean): LinkRefusal | undefined {
   if (link.master !== undefined && vrfs.has(link.master)) return 'LinkInVrf'
   return avoidsPods && POD_NETWORKS.test(link.name) ? 'LinkOfPodNetwork' : undefined
 }
 
-/** An operator who has removed a default pattern has a list of their own, which alone decides about names. */
+/** Whether all default patterns are in use. An operator who removed one has a list of their own, so POD_NETWORKS is not added. */
 const hasDefaultPatterns = (exclude: readonly NamePattern[]): boolean =>
   DEFAULT_EXCLUDE.every(({ source }) => exclude.some((pattern) => typeof pattern !== 'function' && pattern.source === source))
 
 /**
- * Returns all but one of a NIC and its children. Heartbeats cannot choose among them, because a child does not hear its parent. The NIC
- * answers unless a macvlan has the node's address. An ipvlan gets only packets for its own addresses, and a macvtap belongs to a guest.
+ * Of a NIC and its children, one should answer. This returns the others. Heartbeats cannot choose among them, because a child
+ * does not hear its parent. The NIC answers unless a macvlan has the node's address. An ipvlan gets only packets for its own
+ * addresses, and a macvtap belongs to a guest.
  */
-function findSecondLinks(links: readonly Link[]): readonly Link[] {
+function findRedundantLinks(links: readonly Link[]): readonly Link[] {
   const childrenOf = Map.groupBy(links, ({ kind, parent }) => (CHILD_KINDS.has(kind) ? parent : undefined))
   return links.flatMap((nic) => {
     const children = childrenOf.get(nic.index)
     if (children === undefined) return []
-    const able = [nic, ...children.filter(({ kind }) => kind === 'macvlan')]
-    const first = able.find(hasIpv4) ?? able.find(hasAddress) ?? nic
-    return [nic, ...children].filter((link) => link !== first)
+    const candidates = [nic, ...children.filter(({ kind }) => kind === 'macvlan')]
+    const answering = candidates.find(hasIpv4) ?? candidates.find(hasAddress) ?? nic
+    return [nic, ...children].filter((link) => link !== answering)
   })
 }

@@ -9,11 +9,11 @@ export interface LinkChange {
 export interface LinksDiff {
   readonly added: readonly Link[]
   readonly removed: readonly Link[]
-  /** Same index, another difference: MAC, carrier, name, … */
+  /** The links that kept their index, but differ in something else, such as MAC, carrier or name. */
   readonly changed: readonly LinkChange[]
 }
 
-/** The index identifies a link; names and addresses can change. An index that the kernel gave to another device in between shows as a change. */
+/** Compares links by index, because names and addresses can change. An index that the kernel has reused shows as a change. */
 export function diffLinks(before: ReadonlyMap<number, Link>, after: ReadonlyMap<number, Link>): LinksDiff {
   const added: Link[] = []
   const changed: LinkChange[] = []

@@ -19,8 +19,8 @@ export function evaluateLink(link: Link, address: Ip): LinkFitness {
 }
 
 /**
- * Among the links of a node on one LAN, the lowest rank answers. `routed` is the link by which replies leave: a strict filter of reverse paths
- * drops the packets of clients on all others.
+ * Ranks a link for an IP. Among a node's links on one LAN, the lowest rank answers. `routed` is the index of the link by which
+ * replies leave. It wins, because a strict rp_filter drops the packets of clients on all others.
  */
 export const rankLink = (link: Link, address: Ip, routed?: number): number =>
   link.index === routed ? -1 : FITNESS.indexOf(evaluateLink(link, address))
@@ -48,11 +48,12 @@ export const isInSubnet = ({ addresses }: Link, address: Ip): boolean => address
 const contains = ({ ip, prefixLength }: LinkAddress, address: Ip): boolean =>
   cidrContains(cidrOf(familyOf(ip), ipToInt(ip), prefixLength), address)
 
+/** Whether the link has any address besides a link-local IPv6 one. */
 export const hasAddress = ({ addresses }: Link): boolean => addresses.some(({ ip }) => !ip.startsWith('fe80:'))
 
 export const hasIpv4 = ({ addresses }: Link): boolean => addresses.some(({ ip }) => familyOf(ip) === 'ipv4')
 
-/** A NIC with IPv6 has at least a link-local address. */
+/** Whether IPv6 is off. A NIC with IPv6 has at least a link-local address. */
 export const lacksIpv6 = ({ addresses }: Link): boolean => addresses.every(({ ip }) => familyOf(ip) === 'ipv4')
 
 /**
@@ -62,7 +63,10 @@ export const lacksIpv6 = ({ addresses }: Link): boolean => addresses.every(({ ip
 export const canAsk = ({ addresses }: Link, ip: Ip): boolean =>
   addresses.some((own) => familyOf(own.ip) === familyOf(ip) && own.ip !== ip)
 
-/** Returns the gateway that the link probes. If it has an address for none, it still asks by ARP, because its takeovers need the answer. */
+/**
+ * Returns the gateway that the link probes, preferring IPv4. If it has a source address for none, it still returns an IPv4
+ * gateway, because a takeover of IPs needs the gateway's reply.
+ */
 export function findGatewayToAsk(link: Link): Ip | undefined {
   const ipv4 = link.gateways.filter((ip) => familyOf(ip) === 'ipv4')
   return [...ipv4, ...link.gateways].find((ip) => canAsk(link, ip)) ?? ipv4[0]

@@ -8,8 +8,8 @@ export interface Gateway {
 }
 
 /**
- * The next hops of the default routes with the lowest metric, in the main table or in the table of a VRF. A spare route, such as that of a
- * management network, does not count. undefined: the VRF does not exist.
+ * Returns the next hops of the default routes with the lowest metric, so that a backup route, such as that of a management
+ * network, does not count. An empty `vrf` means the main table. Returns undefined if the VRF does not exist.
  */
 export function findGateways(links: readonly Link[], family: Family, vrf: string): readonly Gateway[] | undefined {
   const wantedTable = vrf === '' ? RT_TABLE_MAIN : links.find(({ name }) => name === vrf)?.vrfTable

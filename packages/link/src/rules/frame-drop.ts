@@ -1,6 +1,6 @@
 import { equalBytes, u8 } from '@clarion/inet'
 
-/** Why a socket dropped a frame. The socket itself counts them. */
+/** Why a socket dropped a frame. The socket reports these to its `onDrop`. */
 export type FrameDrop =
   | 'frame-on-other-link' // sll_ifindex is not the bound link (VLAN children and macvlans leak into the parent's socket)
   | 'frame-sent-by-us' // PACKET_OUTGOING, or our own MAC as source: a hairpin or a loop sent it back
@@ -14,6 +14,7 @@ export const PACKET_HOST = 0
 export const PACKET_OTHERHOST = 3
 export const PACKET_OUTGOING = 4
 
+/** A received frame with the kernel's metadata. */
 export interface FrameFacts {
   readonly bytes: Uint8Array
   readonly truncated: boolean
@@ -23,6 +24,7 @@ export interface FrameFacts {
   readonly ageMicros: number
 }
 
+/** The link and the age limit of the receiving socket. */
 export interface FrameTerms {
   readonly linkIndex: number
   readonly mac: Uint8Array

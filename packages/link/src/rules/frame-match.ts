@@ -1,8 +1,8 @@
 import { equalBytes } from '@clarion/inet'
 
 /**
- * Offsets count from the first byte of the frame. Accepts a frame if the `width` bytes at one of `offsets` are in `set`. Decided in C:
- * foreign frames cost nothing above.
+ * A filter that accepts a frame if the `width` bytes at one of `offsets` are in `set`. Offsets count from the frame's first byte.
+ * The addon applies it, so that other frames cost no time in JavaScript.
  */
 export interface FrameMatch {
   readonly offsets: readonly number[]
@@ -10,7 +10,7 @@ export interface FrameMatch {
   readonly set: readonly Uint8Array[]
 }
 
-/** The same decision as in native/match.c, in plain form: for the memory twin, and for testing the fast one. */
+/** Decides as native/match.c does. Simulated sockets use it, and tests compare the C code with it. */
 export function frameMatches(match: FrameMatch, frame: Uint8Array): boolean {
   return match.offsets.some((offset) => {
     const bytes = frame.subarray(offset, offset + match.width)

@@ -8,19 +8,20 @@ export interface LinkTable {
   readonly listing: Listing | undefined
 }
 
+/** A netlink dump of all links that is in progress. */
 interface Listing {
   readonly sequence: number
   /**
-   * Its first answer was read. Earlier messages may have waited long, for links whose removal met a full queue: they are older than the
-   * list, because the socket keeps the order.
+   * The dump's first reply was read. Events before it are older than the dump, because the socket keeps the order. They do not
+   * prove that a link exists: a full queue may have lost the event of its removal.
    */
   readonly begun: boolean
-  /** In the list, or with an event since it began: all other links are gone when it ends. */
+  /** The links that the dump or an event has named since the dump began. All others are deleted when it ends. */
   readonly named: ReadonlySet<number>
   readonly interrupted: boolean
 }
 
-/** The result of a datagram: 'whole' when a listing succeeded, 'again' when it must be repeated. */
+/** The result of a datagram. `listed` is 'whole' if it completed a listing, and 'again' if the listing must be repeated. */
 export interface LinkChanges {
   readonly table: LinkTable
   readonly listed: 'whole' | 'again' | undefined
@@ -28,7 +29,7 @@ export interface LinkChanges {
 
 export const NO_LINKS: LinkTable = { links: new Map(), listing: undefined }
 
-/** A listing was requested with this number; the former one is forgotten. */
+/** Notes that a listing was requested with this sequence number. An unfinished one is abandoned. */
 export function startListing(table: LinkTable, sequence: number): LinkTable {
   return { ...table, listing: { sequence, begun: false, named: new Set(), interrupted: false } }
 }
@@ -40,18 +41,18 @@ export function applyLinkMessages(table: LinkTable, messages: readonly NetlinkMe
   let { listing } = table
   let listed: LinkChanges['listed']
   for (const message of messages) {
-    const answers = message.multi || message.kind === 'error' // events may carry the number of the request that caused them
-    const ofListing = listing !== undefined && answers && message.sequence === listing.sequence
-    if (listing !== undefined && ofListing) {
+    const isReply = message.multi || message.kind === 'error' // events may carry the number of the request that caused them
+    const belongsToListing = listing !== undefined && isReply && message.sequence === listing.sequence
+    if (listing !== undefined && belongsToListing) {
       listing = { ...listing, begun: true, interrupted: listing.interrupted || message.interrupted }
     }
     if (message.kind === 'link') {
-      if (message.multi && !ofListing) continue // from an abandoned listing: older than the known state
+      if (message.multi && !belongsToListing) continue // from an abandoned listing: older than the known state
       links.set(message.link.index, linkOf(message.link))
       if (listing?.begun) named.add(message.link.index)
     } else if (message.kind === 'link-gone') {
       links.delete(message.link.index)
-    } else if (ofListing && (message.kind === 'done' || message.kind === 'error')) {
+    } else if (belongsToListing && (message.kind === 'done' || message.kind === 'error')) {
       listed = listing?.interrupted || message.errno !== 0 ? 'again' : 'whole'
       if (listed === 'whole') for (const index of links.keys()) if (!named.has(index)) links.delete(index)
       listing = undefined
@@ -60,7 +61,7 @@ export function applyLinkMessages(table: LinkTable, messages: readonly NetlinkMe
   return { table: { links, listing: listing && { ...listing, named } }, listed }
 }
 
-/** Without objects that only netlink counts as links. Addresses and routes have messages of their own. */
+/** Drops the fields that a `Link` lacks. Addresses and routes start empty, because they have messages of their own. */
 function linkOf({ operState: _state, cable: _cable, ...link }: LinkMessage): Link {
   return { ...link, addresses: [], gateways: [] }
 }

@@ -1,19 +1,19 @@
 import type { Ip, Mac } from '@clarion/inet'
 import type { DefaultRoute, LinkAddress } from '../wire/address-message.ts'
 
-/** The kernel's IP settings of a link. */
+/** The kernel's IP settings of a link. Each list has at most MAX_ADDRESSES entries. */
 export interface IpSettings {
-  /** The usable ones, in the kernel's order; at most MOST_ADDRESSES. */
+  /** The link's addresses in the kernel's order, without those that have not passed duplicate address detection. */
   readonly addresses: readonly LinkAddress[]
-  /** Next hops of the default routes over this link; at most MOST_ADDRESSES. */
+  /** The next hops of the default routes over this link. */
   readonly gateways: readonly Ip[]
-  /** Those next hops that carry ordinary traffic, once for each table and metric; at most MOST_ADDRESSES. */
+  /** The default routes that are alive and apply to all traffic, each with its table and metric. */
   readonly defaultRoutes?: readonly DefaultRoute[]
-  /** The subnets that the main routing table reaches directly, and by this link before any other; at most MOST_ADDRESSES. */
+  /** The subnets that the main routing table reaches directly, and by this link before any other. */
   readonly routed?: readonly LinkAddress[]
 }
 
-/** More are not listed: kube-proxy gives kube-ipvs0 one for each address of a Service. */
+/** The lists of a link are capped, because kube-proxy gives kube-ipvs0 an address for each IP of a Service. */
 export const MAX_ADDRESSES = 64
 
 /** One network interface of this node, from netlink. */

@@ -16,9 +16,9 @@
 import { BITS, familyOf, type Ip, ipFromBytes, u8 } from '@clarion/inet'
 import { decodeAttributes, u32Attribute } from './link-message.ts'
 
-const ADDRESS_HEADER = 8
-const ROUTE_HEADER = 12
-const HOP_HEADER = 8
+const ADDRESS_HEADER_BYTES = 8
+const ROUTE_HEADER_BYTES = 12
+const HOP_HEADER_BYTES = 8
 // linux/if_addr.h
 const IFA_ADDRESS = 1
 const IFA_LOCAL = 2
@@ -65,9 +65,12 @@ export interface GatewayMessage extends DefaultRoute {
   readonly isGeneral: boolean
 }
 
-/** 'unusable': IPv6 has not yet checked that the address is free, or found that it is not (RFC 4862 §5.4). undefined: lengths that do not fit. */
+/**
+ * Decodes an address, or returns undefined if the message is malformed. An IPv6 address is 'unusable' while duplicate address
+ * detection runs, or after it has failed (RFC 4862 §5.4).
+ */
 export function decodeAddress(b: Uint8Array): AddressMessage | 'unusable' | undefined {
-  const attributes = b.length < ADDRESS_HEADER ? undefined : decodeAttributes(b, ADDRESS_HEADER)
+  const attributes = b.length < ADDRESS_HEADER_BYTES ? undefined : decodeAttributes(b, ADDRESS_HEADER_BYTES)
   if (attributes === undefined) return undefined
   // On a point-to-point link IFA_ADDRESS is the other end.
   const ip = ipFromBytes(attributes.get(IFA_LOCAL) ?? attributes.get(IFA_ADDRESS) ?? new Uint8Array())
@@ -76,11 +79,14 @@ export function decodeAddress(b: Uint8Array): AddressMessage | 'unusable' | unde
   return { linkIndex: u32Attribute(b.subarray(4, 8)) ?? 0, ip, prefixLength: u8(b, 1), ...(isTransient && { isTransient }) }
 }
 
-/** The next hops of a default route; none for other routes, of which a node may have a million. undefined: lengths that do not fit. */
+/**
+ * Returns the next hops of a default route, or undefined if the message is malformed. Other routes give an empty list without
+ * being decoded, because a node may have a million.
+ */
 export function decodeGateways(b: Uint8Array): readonly GatewayMessage[] | undefined {
-  if (b.length < ROUTE_HEADER) return undefined
+  if (b.length < ROUTE_HEADER_BYTES) return undefined
   if (u8(b, 1) !== 0 || u8(b, 7) !== RTN_UNICAST) return []
-  const attributes = decodeAttributes(b, ROUTE_HEADER)
+  const attributes = decodeAttributes(b, ROUTE_HEADER_BYTES)
   if (attributes === undefined) return undefined
   const table = u32Attribute(attributes.get(RTA_TABLE)) ?? u8(b, 4)
   const metric = u32Attribute(attributes.get(RTA_PRIORITY)) ?? 0
@@ -89,25 +95,28 @@ export function decodeGateways(b: Uint8Array): readonly GatewayMessage[] | undef
     const isGeneral = u8(b, 2) === 0 && u8(b, 3) === 0 && (flags & RTNH_F_DEAD) === 0
     return ip === undefined || linkIndex === undefined ? [] : [{ linkIndex, ip, table, metric, isGeneral }]
   }
-  const several = attributes.get(RTA_MULTIPATH)
-  if (several === undefined) return decodeHop(attributes.get(RTA_GATEWAY), attributes.get(RTA_OIF), u8(b, 8))
+  const multipath = attributes.get(RTA_MULTIPATH)
+  if (multipath === undefined) return decodeHop(attributes.get(RTA_GATEWAY), attributes.get(RTA_OIF), u8(b, 8))
   const gateways: GatewayMessage[] = []
-  for (let at = 0; at < several.length; ) {
-    const length = u8(several, at) | (u8(several, at + 1) << 8)
-    const hop = length < HOP_HEADER || length > several.length - at ? undefined : several.subarray(at, at + length)
-    const ofHop = hop && decodeAttributes(hop, HOP_HEADER)
-    if (hop === undefined || ofHop === undefined) return undefined
-    gateways.push(...decodeHop(ofHop.get(RTA_GATEWAY), hop.subarray(4, 8), u8(hop, 2)))
+  for (let at = 0; at < multipath.length; ) {
+    const length = u8(multipath, at) | (u8(multipath, at + 1) << 8)
+    const hop = length < HOP_HEADER_BYTES || length > multipath.length - at ? undefined : multipath.subarray(at, at + length)
+    const hopAttributes = hop && decodeAttributes(hop, HOP_HEADER_BYTES)
+    if (hop === undefined || hopAttributes === undefined) return undefined
+    gateways.push(...decodeHop(hopAttributes.get(RTA_GATEWAY), hop.subarray(4, 8), u8(hop, 2)))
     at += (length + 3) & ~3
   }
   return gateways
 }
 
-/** The subnet of a route without a next hop in the main table. Routes to one host lead to pods, and every link has the link-local subnet. */
+/**
+ * Returns the subnet of a directly connected route in the main table. It skips host routes, which lead to pods, and the
+ * link-local subnet, which every link has.
+ */
 export function decodeSubnet(b: Uint8Array): AddressMessage | undefined {
   const [prefixLength, table, protocol, type, flags] = [u8(b, 1), u8(b, 4), u8(b, 5), u8(b, 7), u8(b, 8)]
   const isUsed = table === RT_TABLE_MAIN && type === RTN_UNICAST && (flags & RTNH_F_DEAD) === 0
-  const attributes = isUsed && LOCAL_PROTOCOLS.includes(protocol) ? decodeAttributes(b, ROUTE_HEADER) : undefined
+  const attributes = isUsed && LOCAL_PROTOCOLS.includes(protocol) ? decodeAttributes(b, ROUTE_HEADER_BYTES) : undefined
   if (attributes === undefined || attributes.has(RTA_GATEWAY) || attributes.has(RTA_VIA)) return undefined
   const [ip, linkIndex] = [ipFromBytes(attributes.get(RTA_DST) ?? new Uint8Array()), u32Attribute(attributes.get(RTA_OIF))]
   if (ip === undefined || linkIndex === undefined || prefixLength === BITS[familyOf(ip)] || ip.startsWith('fe80:'))

@@ -12,14 +12,14 @@ export const ETHERNET_SHORTEST = 60
 export const ETHERTYPE_IPV4 = 0x0800 // RFC 894
 export const ETHERTYPE_ARP = 0x0806 // RFC 826
 export const ETHERTYPE_IPV6 = 0x86dd // RFC 2464 §3
-/** Below it the field is a length (IEEE 802.3 §3.2.6). */
+/** A smaller value in the EtherType field is a length (IEEE 802.3 §3.2.6). */
 const FIRST_ETHERTYPE = 0x0600
 
 export interface EthernetFrame {
   readonly destination: Mac
   readonly source: Mac
   readonly etherType: number
-  /** A view, padding included: the payload's own codec knows its length. */
+  /** A view into the frame. It includes the padding, because only the payload's own decoder knows its length. */
   readonly payload: Uint8Array
 }
 
@@ -32,7 +32,7 @@ export function decodeEthernet(b: Uint8Array): EthernetFrame | Drop<EthernetDrop
   return { destination: macAt(b, 0), source: macAt(b, 6), etherType, payload: b.subarray(ETHERNET_HEADER) }
 }
 
-/** Zeros fill it to the shortest frame: not every driver pads. */
+/** Encodes a frame, and pads it with zeros to the minimum length, because not every driver does. */
 export function encodeEthernet(f: EthernetFrame): Uint8Array {
   const b = new Uint8Array(Math.max(ETHERNET_SHORTEST, ETHERNET_HEADER + f.payload.length))
   b.set(macBytes(f.destination), 0)

@@ -9,7 +9,7 @@
  */
 import { type Mac, macAt, u8 } from '@clarion/inet'
 
-const HEADER = 16
+const HEADER_BYTES = 16
 const AF_UNSPEC = 0
 // linux/if_link.h
 const IFLA_ADDRESS = 1
@@ -26,7 +26,7 @@ const IFLA_BOND_MIIMON = 3 // inside the IFLA_INFO_DATA of a bond
 const IFLA_BOND_DOWNDELAY = 5
 const IFLA_BOND_ARP_INTERVAL = 7
 const IFLA_BOND_MISSED_MAX = 30
-/** Kernels before 5.17 do not name it. */
+/** The bond's arp_missed_max on kernels before 5.17, which do not report it. */
 const DEFAULT_MISSED_MAX = 2
 const IFLA_CARRIER = 33
 const IFLA_LINK_NETNSID = 37
@@ -40,10 +40,11 @@ const IFF_NOARP = 0x80
 const IFF_LOWER_UP = 0x1_0000
 const MAC_LENGTH = 6
 
-const NOTHING = new Uint8Array()
-/** Netlink's value for an address that is not six bytes long (a tunnel's, InfiniBand's), or for none. */
+const NO_BYTES = new Uint8Array()
+/** The MAC of a link that has no address, or one that is not six bytes long, such as a tunnel or InfiniBand. */
 const NO_MAC = macAt(new Uint8Array(MAC_LENGTH), 0)
 
+/** `Link` in rules/link.ts explains the fields that both have. */
 export interface LinkMessage {
   readonly index: number
   readonly name: string
@@ -55,7 +56,7 @@ export interface LinkMessage {
   readonly loopback: boolean
   readonly noArp: boolean
   readonly master: number | undefined
-  /** Undefined also when it is in another network namespace. */
+  /** The parent's index. It is undefined if there is none, or if it is in another network namespace. */
   readonly parent: number | undefined
   readonly kind: string | undefined
   readonly mtu: number
@@ -68,14 +69,15 @@ export interface LinkMessage {
 }
 
 /**
- * 'partial': a message of this type that does not describe a link. Bridges report their ports with a family of their own (their RTM_DELLINK
- * is a port that left), wireless drivers send events without an MTU. undefined: lengths that do not fit.
+ * Decodes a link, or returns undefined if the message is malformed. It returns 'partial' for a message that does not describe a
+ * whole link: bridges report their ports with another family (their RTM_DELLINK is a port that left), and wireless drivers send
+ * events without an MTU.
  */
 export function decodeLink(b: Uint8Array): LinkMessage | 'partial' | undefined {
-  if (b.length < HEADER) return undefined
+  if (b.length < HEADER_BYTES) return undefined
   const view = new DataView(b.buffer, b.byteOffset, b.length)
-  const attributes = decodeAttributes(b, HEADER)
-  const info = decodeAttributes(attributes?.get(IFLA_LINKINFO) ?? NOTHING)
+  const attributes = decodeAttributes(b, HEADER_BYTES)
+  const info = decodeAttributes(attributes?.get(IFLA_LINKINFO) ?? NO_BYTES)
   if (attributes === undefined || info === undefined) return undefined
   const kind = info.get(IFLA_INFO_KIND)
   const name = attributes.get(IFLA_IFNAME)
@@ -86,7 +88,7 @@ export function decodeLink(b: Uint8Array): LinkMessage | 'partial' | undefined {
   const cable = attributes.get(IFLA_CARRIER)?.[0]
   return {
     index: view.getInt32(4, true),
-    name: text(name),
+    name: decodeCString(name),
     mac: mac?.length === MAC_LENGTH ? macAt(mac, 0) : NO_MAC,
     up: (flags & IFF_UP) !== 0,
     carrier: (flags & IFF_LOWER_UP) !== 0,
@@ -95,26 +97,29 @@ export function decodeLink(b: Uint8Array): LinkMessage | 'partial' | undefined {
     noArp: (flags & IFF_NOARP) !== 0,
     master: u32Attribute(attributes.get(IFLA_MASTER)),
     parent: attributes.has(IFLA_LINK_NETNSID) ? undefined : u32Attribute(attributes.get(IFLA_LINK)) || undefined, // 0: its other end is gone
-    kind: kind && text(kind),
+    kind: kind && decodeCString(kind),
     mtu,
-    ...(kind && text(kind) === 'bond' && { bondDelayMs: decodeBondDelay(info.get(IFLA_INFO_DATA)) }),
-    ...(kind && text(kind) === 'vrf' && { vrfTable: decodeVrfTable(info.get(IFLA_INFO_DATA)) }),
+    ...(kind && decodeCString(kind) === 'bond' && { bondDelayMs: decodeBondDelay(info.get(IFLA_INFO_DATA)) }),
+    ...(kind && decodeCString(kind) === 'vrf' && { vrfTable: decodeVrfTable(info.get(IFLA_INFO_DATA)) }),
     operState: attributes.get(IFLA_OPERSTATE)?.[0],
     cable: cable === undefined ? undefined : cable !== 0,
   }
 }
 
-const decodeVrfTable = (data: Uint8Array = NOTHING) => u32Attribute(decodeAttributes(data)?.get(IFLA_VRF_TABLE))
+const decodeVrfTable = (data: Uint8Array = NO_BYTES) => u32Attribute(decodeAttributes(data)?.get(IFLA_VRF_TABLE))
 
-/** The link monitor looks every `miimon` and then waits for `downdelay`. The ARP monitor waits for its missed answers, and looks once more. */
-function decodeBondDelay(data: Uint8Array = NOTHING): number {
+/**
+ * Returns how many milliseconds a bond may need to notice a failed NIC. Its link monitor polls every `miimon`, and then waits for
+ * `downdelay`. Its ARP monitor waits for the allowed number of missed replies, and one more interval.
+ */
+function decodeBondDelay(data: Uint8Array = NO_BYTES): number {
   const bond = decodeAttributes(data)
   const msOf = (type: number): number => u32Attribute(bond?.get(type)) ?? 0
   const missed = bond?.get(IFLA_BOND_MISSED_MAX)?.[0] || DEFAULT_MISSED_MAX
   return Math.max(msOf(IFLA_BOND_MIIMON) + msOf(IFLA_BOND_DOWNDELAY), (missed + 1) * msOf(IFLA_BOND_ARP_INTERVAL))
 }
 
-/** By their type; undefined when a length does not fit. */
+/** Returns the attributes' values by type, or undefined if a length is invalid. */
 export function decodeAttributes(b: Uint8Array, from = 0): ReadonlyMap<number, Uint8Array> | undefined {
   const view = new DataView(b.buffer, b.byteOffset, b.length)
   const attributes = new Map<number, Uint8Array>()
@@ -132,8 +137,8 @@ export function u32Attribute(b: Uint8Array | undefined): number | undefined {
   return b?.length === 4 ? new DataView(b.buffer, b.byteOffset).getUint32(0, true) : undefined
 }
 
-/** Up to the closing zero, one character per byte: names that people choose are ASCII. */
-function text(b: Uint8Array): string {
+/** Decodes a zero-terminated string with one character per byte, which suffices because names are usually ASCII. */
+function decodeCString(b: Uint8Array): string {
   const end = b.indexOf(0)
   return String.fromCharCode(...b.subarray(0, end === -1 ? b.length : end))
 }

@@ -9,7 +9,7 @@ import { type Drop, drop, type Family } from '@clarion/inet'
 import { type AddressMessage, decodeAddress, decodeGateways, decodeSubnet, type GatewayMessage } from './address-message.ts'
 import { decodeLink, type LinkMessage } from './link-message.ts'
 
-const HEADER = 16
+const HEADER_BYTES = 16
 const AF_INET = 2
 const AF_INET6 = 10
 // linux/netlink.h
@@ -31,15 +31,17 @@ export const RTMGRP_LINK = 0x1
 /** Addresses and routes of IPv4 and IPv6. */
 export const RTMGRP_ADDRESSES = 0x10 | 0x100
 export const RTMGRP_ROUTES = 0x40 | 0x400
-/** IFLA_EXT_MASK with RTEXT_FILTER_SKIP_STATS: without the counters a link takes a third less. */
+/**
+ * A dump of links sets this attribute to RTEXT_FILTER_SKIP_STATS, because a link's message is a third shorter without counters.
+ */
 const IFLA_EXT_MASK = 29
 const RTEXT_FILTER_SKIP_STATS = 8
 
 interface Envelope {
   readonly sequence: number
-  /** Part of an answer of several messages; events do not have it. */
+  /** NLM_F_MULTI: the message is part of a dump, and no event. */
   readonly multi: boolean
-  /** Links changed while they were being listed: the list may lack some. */
+  /** NLM_F_DUMP_INTR: the objects changed during the dump, so it may lack some. */
   readonly interrupted: boolean
 }
 
@@ -59,17 +61,17 @@ export type NetlinkMessage = Envelope &
 export type NetlinkDrop =
   'netlink-truncated' | 'netlink-bad-length' | 'netlink-bad-link' | 'netlink-bad-address' | 'netlink-bad-route'
 
-/** One datagram: all of its messages, or nothing. */
+/** Decodes all messages of a datagram. If one is malformed, the whole datagram is dropped. */
 export function decodeNetlink(b: Uint8Array): readonly NetlinkMessage[] | Drop<NetlinkDrop> {
-  if (b.length < HEADER) return drop('netlink-truncated')
+  if (b.length < HEADER_BYTES) return drop('netlink-truncated')
   const view = new DataView(b.buffer, b.byteOffset, b.length)
   const messages: NetlinkMessage[] = []
   for (let at = 0; at < b.length; ) {
-    if (b.length - at < HEADER) return drop('netlink-truncated')
+    if (b.length - at < HEADER_BYTES) return drop('netlink-truncated')
     const length = view.getUint32(at, true)
-    if (length < HEADER) return drop('netlink-bad-length')
+    if (length < HEADER_BYTES) return drop('netlink-bad-length')
     if (length > b.length - at) return drop('netlink-truncated')
-    const message = decodeMessage(view, at, b.subarray(at + HEADER, at + length))
+    const message = decodeMessage(view, at, b.subarray(at + HEADER_BYTES, at + length))
     if ('drop' in message) return message
     messages.push(message)
     at += (length + 3) & ~3
@@ -87,7 +89,7 @@ function decodeMessage(view: DataView, at: number, payload: Uint8Array): Netlink
   }
   if (type === NLMSG_DONE || type === NLMSG_ERROR) {
     if (payload.length < 4) return drop('netlink-truncated')
-    const errno = 0 - view.getInt32(at + HEADER, true)
+    const errno = 0 - view.getInt32(at + HEADER_BYTES, true)
     return { ...envelope, kind: type === NLMSG_DONE ? 'done' : 'error', errno }
   }
   if (type === RTM_NEWADDR) {
@@ -112,9 +114,9 @@ function decodeMessage(view: DataView, at: number, payload: Uint8Array): Netlink
 export function encodeLinkDump(sequence: number): Uint8Array {
   const request = encodeRequest(RTM_GETLINK, NLM_F_DUMP, sequence, 16 + 8)
   const view = new DataView(request.buffer)
-  view.setUint16(HEADER + 16, 8, true) // length of the attribute
-  view.setUint16(HEADER + 18, IFLA_EXT_MASK, true)
-  view.setUint32(HEADER + 20, RTEXT_FILTER_SKIP_STATS, true)
+  view.setUint16(HEADER_BYTES + 16, 8, true) // length of the attribute
+  view.setUint16(HEADER_BYTES + 18, IFLA_EXT_MASK, true)
+  view.setUint32(HEADER_BYTES + 20, RTEXT_FILTER_SKIP_STATS, true)
   return request
 }
 
@@ -126,12 +128,12 @@ export function encodeAddressDump(sequence: number): Uint8Array {
 /** Requests every route of a family. */
 export function encodeRouteDump(sequence: number, family: Family): Uint8Array {
   const request = encodeRequest(RTM_GETROUTE, NLM_F_DUMP, sequence, 12)
-  request[HEADER] = family === 'ipv4' ? AF_INET : AF_INET6
+  request[HEADER_BYTES] = family === 'ipv4' ? AF_INET : AF_INET6
   return request
 }
 
-function encodeRequest(type: number, flags: number, sequence: number, payload: number): Uint8Array {
-  const view = new DataView(new ArrayBuffer(HEADER + payload))
+function encodeRequest(type: number, flags: number, sequence: number, payloadBytes: number): Uint8Array {
+  const view = new DataView(new ArrayBuffer(HEADER_BYTES + payloadBytes))
   view.setUint32(0, view.byteLength, true)
   view.setUint16(4, type, true)
   view.setUint16(6, NLM_F_REQUEST | flags, true)
