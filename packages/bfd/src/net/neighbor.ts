@@ -8,18 +8,24 @@ import type { LocalEnd, UdpSocket } from './udp.ts'
 
 export const SINGLE_HOP_PORT = 3784 // RFC 5881 §4
 export const MULTIHOP_PORT = 4784 // RFC 5883 §5
-const FAREWELL_PACKETS = 3
+/** AdminDown is sent this many times, because the peer would take the end of the session for a failure if it were lost. */
+const ADMIN_DOWN_PACKETS = 3
 
+/** The two addresses that identify a session. */
 export interface Ends extends LocalEnd {
   readonly remote: Ip
 }
 
 export interface WantedSession extends Ends {
-  /** Routers differ in what they take for multihop, so this only holds until the peer is heard on the other port. */
+  /**
+   * Whether to start on the multihop port. Routers differ in what they take for multihop, so a session that is Down switches to
+   * the port on which it hears the peer.
+   */
   readonly multihop: boolean
   readonly profile: Profile
 }
 
+/** The dependencies and callbacks of a session. These "ports" are not UDP ports. */
 export interface NeighborPorts {
   readonly clock: Clock
   readonly random: () => number
@@ -32,7 +38,7 @@ export interface NeighborPorts {
 }
 
 export class Neighbor {
-  /** The peer has sent a packet for another discriminator, so it had a session with an earlier program. */
+  /** The peer has sent a packet for an unknown discriminator, so it had a session with an earlier process on this node. */
   hasHeardOldSession = false
   readonly #ports: NeighborPorts
   readonly #socket: UdpSocket
@@ -40,7 +46,7 @@ export class Neighbor {
   readonly #session: Session
   readonly #counts = { packetsSent: 0, packetsReceived: 0, upEvents: 0, downEvents: 0 }
   #wanted: WantedSession
-  #cancel = () => {}
+  #cancelTimer = () => {}
 
   /** `drain` delivers the packets that wait in the kernel. */
   constructor(wanted: WantedSession, socket: UdpSocket, drain: () => void, ports: NeighborPorts) {
@@ -81,15 +87,16 @@ export class Neighbor {
 
   shutDown(): void {
     const isHeard = this.#session.remoteState !== undefined
-    for (let i = 0; isHeard && i < FAREWELL_PACKETS; i++) this.#send(this.#session.shutDown())
+    for (let i = 0; isHeard && i < ADMIN_DOWN_PACKETS; i++) this.#send(this.#session.shutDown())
     this.close()
   }
 
   close(): void {
-    this.#cancel()
+    this.#cancelTimer()
     this.#socket.close()
   }
 
+  /** Runs the state machine, sends the packets that are due, and reports a change of state. */
   #advance(received?: Control): void {
     const now = this.#ports.clock.now()
     const before = this.#session.state
@@ -111,9 +118,10 @@ export class Neighbor {
   #schedule(): void {
     const { clock } = this.#ports
     const { dueAt } = this.#session
-    this.#cancel()
+    this.#cancelTimer()
     if (dueAt === Number.POSITIVE_INFINITY) return
-    this.#cancel = clock.after(Math.max(1, Math.ceil(dueAt - clock.now())), () => {
+    this.#cancelTimer = clock.after(Math.max(1, Math.ceil(dueAt - clock.now())), () => {
+      // Packets that wait in the kernel are read first, or a stall of this process would look like a dead peer.
       this.#drain()
       this.#session.excusePause(clock.now() - dueAt, clock.now())
       this.#advance()

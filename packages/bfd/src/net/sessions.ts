@@ -21,7 +21,7 @@ const NOT_RUNNING = {
   downEvents: 0,
 } as const
 
-/** Its callbacks must not call `setWanted` before they return. */
+/** The dependencies and callbacks of `BfdSessions`. A callback must not call `setWanted` synchronously. */
 export interface BfdPorts extends NeighborPorts {
   readonly openUdp: OpenUdp
 }
@@ -42,7 +42,10 @@ export class BfdSessions {
     this.#ports = ports
   }
 
-  /** Two addresses have one session, with the last of the profiles. A session that is no longer wanted ends with AdminDown. */
+  /**
+   * Starts, updates and ends sessions to match the list. Of several entries with the same addresses, the last one counts. A
+   * session that is no longer wanted ends with AdminDown.
+   */
   setWanted(sessions: readonly WantedSession[]): void {
     this.#wanted = new Map(sessions.map((session) => [sessionKey(session), session]))
     for (const [key, neighbor] of this.#neighbors) {
@@ -50,7 +53,7 @@ export class BfdSessions {
       neighbor.shutDown()
       this.#neighbors.delete(key)
     }
-    this.#updateListeners() // The ports on a device's successor may be free only after this.
+    this.#updateListeners() // The sockets of a deleted device may block the ports on its replacement, so they are closed first.
     for (const session of this.#wanted.values()) this.#runSession(session)
     this.#updateListeners()
     this.#cancelRetry()
@@ -67,7 +70,7 @@ export class BfdSessions {
     return this.#neighbors.get(sessionKey(ends))?.hasHeardOldSession ?? false
   }
 
-  /** Falls silent. After an AdminDown, FRR would drop the routes that it keeps for a restart. */
+  /** Ends all sessions without an AdminDown, after which FRR would drop the routes that it keeps for a graceful restart. */
   close(): void {
     for (const neighbor of this.#neighbors.values()) neighbor.close()
     this.#neighbors.clear()
@@ -99,6 +102,7 @@ export class BfdSessions {
     return [singleHop, multihop]
   }
 
+  /** Updates the minimum TTLs of the multihop sockets, and closes the listeners that no session needs. */
   #updateListeners(): void {
     for (const [key, [singleHop, multihop]] of this.#listeners) {
       const sessions = [...this.#wanted.values()].filter((session) => localKey(session) === key)
@@ -118,7 +122,10 @@ export class BfdSessions {
     }
   }
 
-  /** RFC 5880 §6.8.6: the discriminator names the session. A router that peers on its second address may send from its first. */
+  /**
+   * Passes a packet to its session. The discriminator selects that (RFC 5880 §6.8.6), and the addresses only while it is 0: a
+   * router that peers on its second address may send from its first.
+   */
   #receive(bytes: Uint8Array, ends: Ends, port: number): void {
     const packet = decodeControl(bytes)
     if (isDrop(packet)) return void this.#ports.onDrop(packet.drop)

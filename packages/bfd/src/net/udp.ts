@@ -4,7 +4,7 @@ import { ipOfSocketAddress, openRoutingSocket, readMessages, socketAddress, ttlF
 export interface UdpSocket {
   /** Returns false if the kernel did not take the packet. */
   send(bytes: Uint8Array, to: Ip, port: number): boolean
-  /** The kernel drops packets with a lower TTL than `least`, or than their sender's entry. */
+  /** Makes the kernel drop packets with a lower TTL than their sender's entry in `bySource`, or else than `min`. */
   requireTtl(min: number, bySource?: ReadonlyMap<Ip, number>): void
   /** Delivers the waiting packets now. */
   drain(): void
@@ -19,7 +19,7 @@ export interface LocalEnd {
   readonly deviceIndex?: number | undefined
 }
 
-/** Throws if the port is taken or the address has gone. Its memory twin is testing/memory-udp.ts. */
+/** Opens a bound socket, and throws if the port is taken or the address is gone. testing/memory-udp.ts simulates it. */
 export type OpenUdp = (end: LocalEnd, port: number, onPacket: (bytes: Uint8Array, from: Ip) => void) => UdpSocket
 
 /** The length field of a control packet has one byte. */

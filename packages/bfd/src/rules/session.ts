@@ -6,12 +6,15 @@ export interface Profile {
   readonly receiveInterval?: number | undefined
   readonly transmitInterval?: number | undefined
   readonly detectMultiplier?: number | undefined
-  /** Either field invites the peer's echoes. The kernel returns them only if the node's firewall lets it forward them. */
+  /**
+   * `echoMode` or `echoInterval` invites the peer to send echoes. The kernel returns them only if the firewall lets it forward
+   * them.
+   */
   readonly echoMode?: boolean
   readonly echoInterval?: number | undefined
   /** The session sends nothing until it hears the peer. */
   readonly passiveMode?: boolean
-  /** It applies to multihop packets. */
+  /** Multihop packets with a lower TTL are dropped. */
   readonly minimumTtl?: number | undefined
 }
 
@@ -23,7 +26,7 @@ interface Intervals {
 const DEFAULT_INTERVAL_MS = 300
 const DEFAULT_ECHO_MS = 50
 const DEFAULT_MULTIPLIER = 3
-/** §6.8.3: a session that is not Up sends no faster. */
+/** The shortest transmit interval of a session that is not Up (§6.8.3). */
 const SLOW_MS = 1_000
 const NOT_DUE = Number.POSITIVE_INFINITY
 const LONG_AGO = Number.NEGATIVE_INFINITY
@@ -37,7 +40,7 @@ const TRANSITIONS: Readonly<Record<State, Partial<Record<State, State>>>> = {
 }
 
 export class Session {
-  /** Echoes must not be used over several hops (RFC 5883 §3). */
+  /** A multihop session invites no echoes, because they must not be used over several hops (RFC 5883 §3). */
   multihop = false
   readonly discriminator: number
   readonly #random: () => number
@@ -47,10 +50,14 @@ export class Session {
   /** The peer's last packet. It is forgotten after the detection time. */
   #remote: Control | undefined
   #heardAt = LONG_AGO
+  /** The session does not expire before this time. See `excusePause`. */
   #graceUntil: number | undefined
   #sentAt = LONG_AGO
   #jitter = 1
-  /** The two differ during a poll sequence (§6.5). Until its end, the safer value of each interval applies. */
+  /**
+   * The intervals in our packets, and those that the peer has confirmed. They differ during a poll sequence (§6.5), and the safer
+   * value of each applies until it ends.
+   */
   #offered: Intervals
   #confirmed: Intervals
 
@@ -70,7 +77,7 @@ export class Session {
     return this.#remote?.state
   }
 
-  /** §6.8.4 */
+  /** How long the peer may be silent before the session goes Down (§6.8.4). */
   get detectionMs(): number {
     return (this.#remote?.detectMultiplier ?? 0) * this.#receiveIntervalMs()
   }
@@ -84,7 +91,7 @@ export class Session {
     this.#offerIntervals()
   }
 
-  /** Returns the answer to a poll, which is sent at once. */
+  /** Processes a packet. If it is a poll, this returns the reply, which the caller must send at once. */
   receive(packet: Control, now: number): Control | undefined {
     this.#remote = packet
     if (packet.final) this.#confirmed = this.#offered
@@ -96,7 +103,10 @@ export class Session {
     return packet.poll ? { ...this.#packet(), poll: false, final: true } : undefined
   }
 
-  /** The timer came late. If the whole machine stood still, the peer's packets are still on their way: it gets one more interval, once. */
+  /**
+   * Gives the peer one more interval, once, if our timer fired late. If the whole machine stalled, its packets are still on their
+   * way.
+   */
   excusePause(lateMs: number, now: number): void {
     if (lateMs > this.#receiveIntervalMs()) this.#graceUntil ??= now + this.#receiveIntervalMs()
   }
@@ -119,7 +129,9 @@ export class Session {
     return this.#packet()
   }
 
-  /** The next packet goes out at once: with Up, the peer's detection time shrinks from seconds to milliseconds. */
+  /**
+   * Changes the state, and makes a packet due at once: with Up, the peer's detection time shrinks from seconds to milliseconds.
+   */
   #become(state: State, diagnostic: number): void {
     this.#state = state
     this.#diagnostic = diagnostic
@@ -150,7 +162,7 @@ export class Session {
     return this.#remote === undefined ? NOT_DUE : Math.max(this.#heardAt + this.detectionMs, this.#graceUntil ?? LONG_AGO)
   }
 
-  /** §6.8.7. It follows from the peer's latest packet, because a peer lowers its receive interval on its way Up. */
+  /** Returns when to send next (§6.8.7). It is recomputed each time, because a peer lowers its receive interval on its way Up. */
   #nextPacketAt(): number {
     const remote = this.#remote
     if (remote === undefined ? this.#profile.passiveMode : remote.requiredMinRx === 0) return NOT_DUE

@@ -5,7 +5,7 @@ export interface BfdStatus {
   /** Why the state is not Up. */
   readonly reason: 'BfdPortTaken' | 'BfdNoAnswer' | 'BfdTimeExpired' | 'BfdDownAtPeer' | undefined
   readonly multihop: boolean
-  /** The speaker gives the peer up after this silence. It is 0 until the peer is heard. */
+  /** How long the peer may be silent before the session goes Down. It is 0 while the peer is not heard. */
   readonly detectionMs: number
   readonly packetsSent: number
   readonly packetsReceived: number

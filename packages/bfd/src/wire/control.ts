@@ -61,7 +61,7 @@ export function decodeControl(b: Uint8Array): Control | Drop<ControlDrop> {
   }
 }
 
-/** The C bit stays 0, because BFD ends with the speaker. */
+/** The C bit (Control Plane Independent) stays 0, because BFD runs in the speaker's process and ends with it. */
 export function encodeControl(p: Control): Uint8Array {
   const b = new Uint8Array(LENGTH)
   b[0] = (VERSION << 5) | p.diagnostic

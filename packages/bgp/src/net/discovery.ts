@@ -1,4 +1,7 @@
-/** Finds the router at the other end of an interface, and shows this node to it: FRR resets connections from nodes that it has not heard. */
+/**
+ * Finds the router of an unnumbered peer by its IPv6 router advertisements. It also sends advertisements itself, because FRR
+ * resets connections from nodes that it has not heard.
+ */
 import { type Ip, ipToInt } from '@clarion/inet'
 import type { Clock, Link } from '@clarion/link'
 import { isLinkLocal } from '../rules/addresses.ts'
@@ -17,21 +20,22 @@ interface DiscoveryPorts {
   onDrop(reason: string): void
 }
 
-interface Heard {
+interface HeardRouter {
   readonly router: Ip
   readonly at: number
+  /** The advertisement looks like that of a speaker of 0.3. See `isAllZeros`. */
   readonly mayBeSpeaker: boolean
 }
 
-const comesBefore = (a: Heard, b: Heard): boolean =>
+const isPreferredTo = (a: HeardRouter, b: HeardRouter): boolean =>
   a.mayBeSpeaker === b.mayBeSpeaker ? ipToInt(a.router) < ipToInt(b.router) : b.mayBeSpeaker
 
 export class Discovery {
   readonly link: Link
   readonly #ports: DiscoveryPorts
   #port: DiscoveryPort | undefined
-  #heard: Heard | undefined
-  #cancel = () => {}
+  #chosen: HeardRouter | undefined
+  #cancelTimer = () => {}
 
   constructor(link: Link, ports: DiscoveryPorts) {
     this.link = link
@@ -40,17 +44,17 @@ export class Discovery {
   }
 
   get router(): Ip | undefined {
-    return this.#heard?.router
+    return this.#chosen?.router
   }
 
   close(): void {
-    this.#cancel()
+    this.#cancelTimer()
     this.#port?.close()
   }
 
   #advertise(): void {
     const { clock, transport, isEstablished, onDrop } = this.#ports
-    this.#cancel = clock.after(ADVERTISE_EVERY_MS, () => this.#advertise())
+    this.#cancelTimer = clock.after(ADVERTISE_EVERY_MS, () => this.#advertise())
     try {
       this.#port ??= transport.openDiscovery(this.link.name, (bytes, from) => this.#receive(bytes, from))
       this.#port.send(encodeAdvertisement(this.link.mac), ALL_NODES)
@@ -60,16 +64,18 @@ export class Discovery {
     }
   }
 
-  /** The router with the lowest address is the peer, until it falls silent. One that may be an older speaker comes last. */
+  /**
+   * Chooses the router with the lowest address, until it misses three advertisements. One that may be an old speaker comes last.
+   */
   #receive(bytes: Uint8Array, router: Ip): void {
     const { clock, onDrop, onNewRouter } = this.#ports
     const fault = isLinkLocal(router) ? checkAdvertisement(bytes)?.drop : 'ra-malformed'
     if (fault === 'ra-from-speaker') return
-    const [before, heard] = [this.#heard, { router, at: clock.now(), mayBeSpeaker: isAllZeros(bytes) }]
-    const isSecond =
-      before && before.router !== router && heard.at - before.at < 3 * ADVERTISE_EVERY_MS && comesBefore(before, heard)
-    if (fault !== undefined || isSecond) return void onDrop(fault ?? 'ra-from-second-router')
-    this.#heard = heard
+    const [before, heard] = [this.#chosen, { router, at: clock.now(), mayBeSpeaker: isAllZeros(bytes) }]
+    const hasBetterRouter =
+      before && before.router !== router && heard.at - before.at < 3 * ADVERTISE_EVERY_MS && isPreferredTo(before, heard)
+    if (fault !== undefined || hasBetterRouter) return void onDrop(fault ?? 'ra-from-second-router')
+    this.#chosen = heard
     if (router !== before?.router) onNewRouter()
   }
 }

@@ -30,22 +30,25 @@ export async function findForeignSessions(
 /** The table of a busy node has megabytes, so it is read in pieces. A kernel without IPv6 has no tcp6. */
 async function readConnections(family: Family, { address, port }: Target): Promise<readonly TcpConnection[]> {
   const file = await open(TABLES[family]).catch((error) => (errnoOf(error) === 'ENOENT' ? undefined : Promise.reject(error)))
-  const found: TcpConnection[] = []
+  const connections: TcpConnection[] = []
   for await (const line of file?.readLines() ?? []) {
     const connection = decodeTcpLine(line, port)
-    if (connection?.remote === address) found.push(connection)
+    if (connection?.remote === address) connections.push(connection)
   }
-  return found
+  return connections
 }
 
-/** The list is empty if the kernel lacks or refuses sock_diag. A part of it could miss the session that counts. */
+/**
+ * Lists the connections with this local port by sock_diag. After any failure the list is empty, because a partial one could lack
+ * the session that conflicts with ours.
+ */
 async function listSockets(family: Family, localPort: number): Promise<readonly BoundConnection[]> {
   const { promise, resolve } = Promise.withResolvers<readonly BoundConnection[]>()
-  const found: BoundConnection[] = []
+  const sockets: BoundConnection[] = []
   const onDatagram = (bytes: Uint8Array) => {
     const { connections, isLast } = decodeSocketDump(bytes)
-    found.push(...connections)
-    if (isLast) resolve(found)
+    sockets.push(...connections)
+    if (isLast) resolve(sockets)
   }
   const timer = setTimeout(resolve, LIST_TIMEOUT_MS, [])
   let netlink: Netlink | undefined

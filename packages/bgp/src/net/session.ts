@@ -43,7 +43,7 @@ type Phase =
   | { readonly state: 'Idle' }
 
 type Timer = 'hold' | 'keepalive' | 'sendHold' | 'update'
-/** RFC 4271 §4.4 */
+/** KEEPALIVEs must not be sent more often than this (RFC 4271 §4.4). */
 const MIN_KEEPALIVE_MS = 1_000
 
 export class Session {
@@ -108,7 +108,7 @@ export class Session {
     this.#phase = { state: 'OpenSent', local, open }
     this.#send(open)
     this.#heardAt = this.#ports.clock.now()
-    this.#watchSilence(OPEN_TIMEOUT_MS)
+    this.#startHoldTimer(OPEN_TIMEOUT_MS)
   }
 
   #becomeOpenConfirm(local: Ip, ours: Open, theirs: Open): void {
@@ -117,7 +117,7 @@ export class Session {
     this.#phase = { state: 'OpenConfirm', local, agreement }
     this.#sendKeepalives(agreement.holdMs)
     if (agreement.holdMs === 0) this.#stopTimer('hold')
-    else this.#watchSilence(agreement.holdMs)
+    else this.#startHoldTimer(agreement.holdMs)
   }
 
   #becomeEstablished(local: Ip, agreement: Agreement): void {
@@ -160,18 +160,21 @@ export class Session {
     return { reason: 'ConnectionLost', detail: isClosed ? 'the router closed the connection without a NOTIFICATION' : errno }
   }
 
-  /** The verdict waits one turn of the loop, in which the socket is read: after a pause of this process, KEEPALIVEs wait there. */
-  #watchSilence(holdMs: number): void {
+  /**
+   * Runs the hold timer. It expires one turn of the event loop late, so that the socket is read first: after a stall of this
+   * process, KEEPALIVEs may wait there.
+   */
+  #startHoldTimer(holdMs: number): void {
     const leftMs = () => this.#heardAt + holdMs - this.#ports.clock.now()
-    const checkOpen = () => {
-      if (leftMs() > 0) return this.#watchSilence(holdMs)
+    const failIfStillSilent = () => {
+      if (leftMs() > 0) return this.#startHoldTimer(holdMs)
       const down: Down =
         this.state === 'OpenSent'
           ? { reason: 'NoOpen', detail: `TCP connected, and no OPEN came within ${holdMs / 1_000} s` }
           : { reason: 'HoldTimerExpired', detail: `the router was silent for ${holdMs / 1_000} s` }
       this.fail(down, notification('hold timer expired'))
     }
-    this.#startTimer('hold', Math.max(1, leftMs()), () => this.#startTimer('hold', 0, checkOpen))
+    this.#startTimer('hold', Math.max(1, leftMs()), () => this.#startTimer('hold', 0, failIfStillSilent))
   }
 
   #sendKeepalives(holdMs: number): void {
@@ -201,6 +204,7 @@ export class Session {
     })
   }
 
+  /** Whether the socket's send buffer is full. */
   get #isBlocked(): boolean {
     return this.#timers.has('sendHold')
   }
@@ -232,7 +236,7 @@ export class Session {
     this.#timers.delete(timer)
   }
 
-  /** An exception ends this session only. The thread also runs other sessions and layer 2. */
+  /** Turns an exception into the end of this session, because the thread also runs other sessions and layer 2. */
   #guard(run: () => void): void {
     try {
       run()

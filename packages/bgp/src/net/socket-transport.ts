@@ -19,23 +19,23 @@ const LINGER_MS = 1_000
 const TCP_KEEPALIVE_MS = 60_000
 
 export function socketTransport(): Transport {
-  const own = new Set<Socket>()
+  const ownSockets = new Set<Socket>()
   return {
     dial(target, events) {
       try {
-        return connect(target, events, own)
+        return connect(target, events, ownSockets)
       } catch (error) {
         const failing = setImmediate(() => events.onError(errnoOf(error) ?? String(error)))
         return { write: () => false, close: () => clearImmediate(failing) }
       }
     },
-    findForeignSessions: (target) => findForeignSessions(target, () => Array.from(own, ({ localPort }) => localPort)),
+    findForeignSessions: (target) => findForeignSessions(target, () => Array.from(ownSockets, ({ localPort }) => localPort)),
     findSource,
     openDiscovery,
   }
 }
 
-function connect(target: Target, listener: ConnectionEvents, own: Set<Socket>): Connection {
+function connect(target: Target, listener: ConnectionEvents, ownSockets: Set<Socket>): Connection {
   let events: ConnectionEvents | undefined = listener
   const buffer = new Uint8Array(READ_BYTES_PER_TURN)
   // Reading pauses until the next turn of the loop, so that a peer with a full table delays no heartbeat.
@@ -47,8 +47,8 @@ function connect(target: Target, listener: ConnectionEvents, own: Set<Socket>): 
   const options = { fd: openTcp(target), manualStart: true, onread: { buffer, callback } }
   const socket = new Socket(options)
   if (target.device !== undefined && isLinkLocal(target.address)) connectInZone(socket, target.device)
-  own.add(socket)
-  socket.on('close', () => own.delete(socket))
+  ownSockets.add(socket)
+  socket.on('close', () => ownSockets.delete(socket))
   socket.on('error', (error) => events?.onError(errnoOf(error) ?? error.message))
   socket.on('end', () => events?.onError('ECONNRESET'))
   socket.on('drain', () => events?.onDrain())
@@ -74,9 +74,12 @@ interface TcpHandle {
 }
 
 /**
- * Without a zone libuv takes the first interface that has a link-local address, and the kernel refuses that on a socket of another one.
- * Node would take `fe80::1%up_1` for a host name, because of the underscore. So the zone is added below Node's check.
- * The member is private: the unnumbered session of test/lan/bgp-sessions.test.ts fails if Node no longer calls it.
+ * Makes the socket connect to a link-local address on this device. Without a zone, libuv takes the first interface that has a
+ * link-local address, and the kernel refuses that on a socket of another one. Node would take `fe80::1%up_1` for a host name,
+ * because of the underscore, so the zone is added below Node's check.
+ *
+ * `_handle.connect6` is private to Node. The unnumbered session of test/lan/bgp-sessions.test.ts fails if Node no longer calls
+ * it.
  */
 function connectInZone(socket: Socket, device: string): void {
   const handle = (socket as Socket & { _handle: TcpHandle })._handle
@@ -124,6 +127,7 @@ async function findSource({ address, port, device, source }: Target): Promise<Ip
 }
 
 const openDiscovery: Transport['openDiscovery'] = (device, onAdvertisement) => {
+  // The filter has one bit for each ICMPv6 type. All are blocked but router advertisements.
   const blockedTypes = new Uint8Array(32).fill(0xff)
   blockedTypes[ROUTER_ADVERTISEMENT >> 3] = ~(1 << (ROUTER_ADVERTISEMENT & 7))
   const socket = openRoutingSocket('icmpv6', 'ipv6', device, (opened) => {

@@ -4,7 +4,7 @@ import type { Target } from '../rules/addresses.ts'
 /** No event comes during `dial`, or after `close`. */
 export interface ConnectionEvents {
   onConnect(local: Ip): void
-  /** The next call overwrites the bytes. */
+  /** Delivers received bytes, in a buffer that the next call overwrites. */
   onData(bytes: Uint8Array): void
   onDrain(): void
   /** An orderly close by the peer counts as ECONNRESET. */
@@ -12,9 +12,9 @@ export interface ConnectionEvents {
 }
 
 export interface Connection {
-  /** Takes the bytes in any case. After false the caller waits for `onDrain`. */
+  /** Queues the bytes, even if it returns false. The caller should then wait for `onDrain` before it writes more. */
   write(bytes: Uint8Array): boolean
-  /** Sends what was written, as far as the peer reads it soon. */
+  /** Closes the connection. The peer gets a moment to read the bytes that are still queued. */
   close(): void
 }
 
@@ -29,7 +29,7 @@ export interface ForeignSession {
   readonly deviceIndex: number | undefined
 }
 
-/** BGP reaches the kernel through this interface. Its memory twin is testing/memory-router.ts. */
+/** BGP reaches the kernel through this interface. testing/memory-router.ts simulates it. */
 export interface Transport {
   dial(target: Target, events: ConnectionEvents): Connection
   /** The address from which `dial` would connect. It is undefined if there is no route. */

@@ -9,7 +9,7 @@ import type { Down } from './status.ts'
 export interface Target {
   readonly address: Ip
   readonly port: number
-  /** Without one, the kernel chooses. */
+  /** The local address to bind. If it is undefined, the kernel chooses. */
   readonly source: Ip | undefined
   /** The interface of an unnumbered or link-local peer, or the VRF. */
   readonly device: string | undefined
@@ -38,8 +38,9 @@ export const indexOfDevice = (device: string | undefined, links: readonly Link[]
   links.find(({ name }) => name === device)?.index
 
 /**
- * Whether a socket on this device reaches the target's router by the target's address. In another VRF the address belongs to another router,
- * and so does a link-local one on another interface. In doubt it is the same, because a second session could end the first.
+ * Whether another program's socket on this device talks to the same router as `target`. In another VRF the address belongs to
+ * another router, and so does a link-local one on another interface. In doubt the answer is yes, because a second session could
+ * end the first.
  */
 export function reachesSameRouter(deviceIndex: number | undefined, { address, device }: Target, links: readonly Link[]): boolean {
   if (deviceIndex === undefined) return true
@@ -83,7 +84,9 @@ export function targetsOf(
     : { reason: 'NoRouterHeard', detail: `no router advertisement has come on ${at.interface}` }
 }
 
-/** A /31 has the hosts 0 and 1 (RFC 3021), and a /30 has 1 and 2. */
+/**
+ * Pairs our address in an IPv4 /30 or /31 with the other host's. A /31 has the hosts 0 and 1 (RFC 3021), and a /30 has 1 and 2.
+ */
 function pointToPoint({ ip, prefixLength }: Link['addresses'][number]): readonly Pick<Target, 'source' | 'address'>[] {
   if (familyOf(ip) !== 'ipv4' || (prefixLength !== 30 && prefixLength !== 31)) return []
   return [{ source: ip, address: ipFromInt(ipToInt(ip) ^ (prefixLength === 31 ? 1n : 3n), 'ipv4') }]
@@ -96,7 +99,10 @@ export function reachableFrom(config: PeerConfig, links: readonly Link[]): reado
   return links.filter((link) => link.carrier).flatMap(addressesOf)
 }
 
-/** A family without an address has no next hop. An IPv4-mapped one would not do: FRR accepts such a route, and never installs it. */
+/**
+ * Chooses the next hop of each family. A family in which the session's link has no address gets none. An IPv4-mapped address
+ * would not do: FRR accepts such a route, and never installs it.
+ */
 export function chooseNextHops(local: Ip, agreement: Agreement, links: readonly Link[]): NextHops {
   const nextHops: Partial<Record<Family, Path['nextHops']>> = {}
   for (const family of agreement.families) {

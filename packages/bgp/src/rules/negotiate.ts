@@ -5,6 +5,7 @@ import type { Open } from '../wire/open.ts'
 import { familiesOf, holdSeconds, ownAs, type PeerConfig, restartSeconds } from './peer-config.ts'
 import type { Down, DownReason } from './status.ts'
 
+/** The parameters of a session, as they follow from both OPENs. */
 export interface Agreement {
   readonly ownAs: number
   readonly isInternal: boolean
@@ -21,7 +22,7 @@ export interface Refusal {
   readonly answer: Notification
 }
 
-/** `restarted`: this process has had no session with the peer yet. */
+/** Builds our OPEN. Set `restarted` if this process has had no session with the peer yet. */
 export function offerOpen(config: PeerConfig, local: Ip, identifier: Ip, restarted: boolean): Open {
   const families = familiesOf(config)
   return {

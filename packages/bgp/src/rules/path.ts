@@ -1,4 +1,4 @@
-/** From what is wanted of a route to the attributes that one peer gets. */
+/** Computes the path attributes with which one peer gets a route. */
 import type { Family } from '@clarion/inet'
 import type { Path } from '../wire/update.ts'
 import type { Agreement } from './negotiate.ts'
@@ -6,7 +6,7 @@ import type { Agreement } from './negotiate.ts'
 export interface RouteAttributes {
   /** `65000:1` or `large:65000:1:2`, in any order. */
   readonly communities: readonly string[]
-  /** Only internal peers get it. 0 is sent as 100. */
+  /** The LOCAL_PREF, which only internal peers get. 0 means the default of 100. */
   readonly localPref: number
   readonly med: number
   /** External peers see the own AS this many more times in the path. */
@@ -20,11 +20,12 @@ export interface RouteAttributes {
 const DEFAULT_LOCAL_PREF = 100
 const GRACEFUL_SHUTDOWN = '65535:0' // RFC 8326
 /**
- * Many routers ignore that community, so a lowered route also loses at each step of RFC 4271 §9.1.2 that a node can influence: the local
- * preference, the length of the path, and the MED. Each amount exceeds the most that an advertisement may set (core, bgp-advertisements.ts).
+ * Many routers ignore GRACEFUL_SHUTDOWN, so a lowered route also loses at each step of RFC 4271 §9.1.2 that a node can influence:
+ * the local preference, the length of the path, and the MED. Each amount exceeds the most that an advertisement may set (core,
+ * bgp-advertisements.ts).
  */
 const LOWERED = { localPref: 0, prepend: 11, med: 4_000_000_001 }
-/** Some routers take the highest number for unreachable. */
+/** The MED is capped below 0xffffffff, which some routers take for unreachable. */
 const HIGHEST_MED = 0xffff_fffe
 const BYTES_PER_MEGABIT = 125_000
 

@@ -4,21 +4,22 @@ import { DEFAULT_HOLD_MS, DEFAULT_RESTART_SECONDS } from './timing.ts'
 
 export interface PeerConfig {
   readonly myASN: number
-  /** The peer sees it instead of `myASN`. */
+  /** The AS number that the peer sees instead of `myASN`. */
   readonly localASN: number | undefined
   readonly peerASN: number | 'internal' | 'external'
-  /** A link-local address needs a `zone`: the name of its interface. */
+  /** The peer's address, or the interface of an unnumbered peer. A link-local address needs its interface's name as `zone`. */
   readonly at: { readonly address: Ip; readonly zone?: string } | { readonly interface: string }
   readonly port: number
   /** The default VRF has the empty name. */
   readonly vrf: string
   readonly sourceAddress: Ip | undefined
   readonly routerId: Ip | undefined
-  /** Milliseconds; timing.ts has the defaults. */
+  /** The timers in milliseconds. timing.ts has the defaults. */
   readonly timers: Readonly<Record<'hold' | 'keepalive' | 'connect', number | undefined>>
   readonly password: string | undefined
   readonly gracefulRestart: boolean
   readonly restartSeconds?: number | undefined
+  /** The session carries IPv4 and IPv6 routes, and not only those of its address's family. */
   readonly bothFamilies: boolean
   /** The speaker dials as soon as another daemon's session with this peer has ended. */
   readonly takeOver: boolean
@@ -29,18 +30,19 @@ export const ownAs = (config: PeerConfig): number => config.localASN ?? config.m
 export const holdSeconds = ({ timers }: PeerConfig): number =>
   Math.min(0xffff, Math.floor((timers.hold ?? DEFAULT_HOLD_MS) / 1_000))
 
-/** It is 0 without graceful restart. */
+/** Returns the restart time to offer in the OPEN, or 0 without graceful restart. */
 export const restartSeconds = (config: PeerConfig): number =>
   config.gracefulRestart ? (config.restartSeconds ?? DEFAULT_RESTART_SECONDS) : 0
 
 export const familiesOf = ({ at, bothFamilies }: PeerConfig): readonly Family[] =>
   'address' in at && !bothFamilies ? [familyOf(at.address)] : FAMILIES
 
-const endsOf = (c: PeerConfig) => JSON.stringify([c.at, c.port, c.vrf, c.sourceAddress])
-const termsOf = (c: PeerConfig) =>
+const addressKey = (c: PeerConfig) => JSON.stringify([c.at, c.port, c.vrf, c.sourceAddress])
+const parameterKey = (c: PeerConfig) =>
   JSON.stringify([ownAs(c), c.peerASN, c.routerId, holdSeconds(c), c.password, restartSeconds(c), familiesOf(c)])
 
 /** Whether both describe a connection between the same addresses. */
-export const haveSameEnds = (a: PeerConfig, b: PeerConfig): boolean => endsOf(a) === endsOf(b)
+export const haveSameEnds = (a: PeerConfig, b: PeerConfig): boolean => addressKey(a) === addressKey(b)
 
-export const needsNewSession = (a: PeerConfig, b: PeerConfig): boolean => !haveSameEnds(a, b) || termsOf(a) !== termsOf(b)
+export const needsNewSession = (a: PeerConfig, b: PeerConfig): boolean =>
+  !haveSameEnds(a, b) || parameterKey(a) !== parameterKey(b)

@@ -23,7 +23,7 @@ export interface WantedRoutes {
   get(prefix: string): RouteAttributes | undefined
 }
 
-/** Prefixes with equal keys share an UPDATE. */
+/** How a prefix is sent: with certain path attributes, or as a withdrawal. Prefixes with equal keys share an UPDATE. */
 interface Form {
   readonly key: string
   readonly envelope: Envelope
@@ -37,25 +37,26 @@ interface Queue extends Form {
 const PREFIXES_PER_STEP = 2_000
 const LONGEST_PREFIX_BYTES = 17
 
-const noForms = (): Record<Family, WeakMap<RouteAttributes, Form>> => ({ ipv4: new WeakMap(), ipv6: new WeakMap() })
+const emptyFormCache = (): Record<Family, WeakMap<RouteAttributes, Form>> => ({ ipv4: new WeakMap(), ipv6: new WeakMap() })
 
 export class RibOut {
   readonly #wanted: WantedRoutes
   readonly #agreement: Agreement
   readonly #onTooLong: (prefix: string) => void
   readonly #withdrawals: Readonly<Record<Family, Form>>
-  /** The key of the form in which the peer has each prefix. */
+  /** For each prefix that the peer has, the key of the `Form` in which it was sent. */
   readonly #sent = new Map<string, string>()
+  /** The prefixes that wait to be sent, by the key of their `Form`. `#queueOf` finds the queue of a prefix. */
   readonly #queues = new Map<string, Queue>()
   readonly #queueOf = new Map<string, Queue>()
   readonly #endOfRibDue: Family[]
   readonly #refreshDue = new Set<Family>()
   #nextHops: NextHops = {}
-  #forms = noForms()
-  /** The prefixes that a pass over all routes has not reached yet. */
-  #pass: Iterator<string> | undefined
+  #formCache = emptyFormCache()
+  /** The prefixes that `compareAll` has not reached yet. Each `step` compares some more. */
+  #fullScan: Iterator<string> | undefined
 
-  /** `onTooLong`: the attributes of a route fill more than a message, so it is not announced. */
+  /** `onTooLong` is called for a route whose attributes do not fit into a message. Such a route is not announced. */
   constructor(wanted: WantedRoutes, agreement: Agreement, onTooLong: (prefix: string) => void) {
     this.#wanted = wanted
     this.#agreement = agreement
@@ -70,7 +71,7 @@ export class RibOut {
   }
 
   get hasWork(): boolean {
-    return this.#pass !== undefined || this.#queues.size + this.#endOfRibDue.length + this.#refreshDue.size > 0
+    return this.#fullScan !== undefined || this.#queues.size + this.#endOfRibDue.length + this.#refreshDue.size > 0
   }
 
   carries(family: Family): boolean {
@@ -80,14 +81,15 @@ export class RibOut {
   setNextHops(nextHops: NextHops): void {
     if (JSON.stringify(nextHops) === JSON.stringify(this.#nextHops)) return
     this.#nextHops = nextHops
-    this.#forms = noForms()
+    this.#formCache = emptyFormCache()
     this.compareAll()
   }
 
   compareAll(): void {
-    this.#pass = this.#wanted.keys()
+    this.#fullScan = this.#wanted.keys()
   }
 
+  /** Queues an announcement or a withdrawal, unless the peer has the prefix as wanted. */
   compare(prefix: string): void {
     const form = this.#wantedForm(prefix)
     this.#dequeue(prefix)
@@ -99,15 +101,17 @@ export class RibOut {
     queue.prefixes.add(prefix)
   }
 
-  /** RFC 2918. Requests that come while routes are being sent count as one. */
+  /**
+   * Sends a family's routes again, for a ROUTE-REFRESH (RFC 2918). Requests that come while routes are being sent count as one.
+   */
   requestRefresh(family: Family): void {
     if (this.carries(family)) this.#refreshDue.add(family)
   }
 
   /** Does a bounded piece of the work. The caller must send the UPDATE, if there is one. */
   step(): Update | undefined {
-    this.#continuePass()
-    if (this.#pass !== undefined) return undefined
+    this.#continueFullScan()
+    if (this.#fullScan !== undefined) return undefined
     // Withdrawals go first, so that the router's prefix limit is not exceeded on the way.
     const { ipv4, ipv6 } = this.#withdrawals
     const queue = this.#queues.get(ipv4.key) ?? this.#queues.get(ipv6.key) ?? this.#queues.values().next().value
@@ -118,15 +122,16 @@ export class RibOut {
     return undefined
   }
 
-  #continuePass(): void {
-    for (let i = 0; i < PREFIXES_PER_STEP && this.#pass !== undefined; i++) {
-      const next = this.#pass.next()
-      if (next.done) this.#pass = undefined
+  #continueFullScan(): void {
+    for (let i = 0; i < PREFIXES_PER_STEP && this.#fullScan !== undefined; i++) {
+      const next = this.#fullScan.next()
+      if (next.done) this.#fullScan = undefined
       else this.compare(next.value)
     }
   }
 
   #beginRefresh(): void {
+    // No `Form` has the key 'outdated', so the comparison queues these prefixes again.
     for (const prefix of this.#sent.keys()) if (this.#refreshDue.has(prefixFamily(prefix))) this.#sent.set(prefix, 'outdated')
     this.#refreshDue.clear()
     this.compareAll()
@@ -158,14 +163,14 @@ export class RibOut {
     const family = prefixFamily(prefix)
     const [route, nextHops] = [this.#wanted.get(prefix), this.#nextHops[family]]
     if (route === undefined || nextHops === undefined) return this.#withdrawals[family]
-    const known = this.#forms[family].get(route)
-    if (known !== undefined) return known
+    const cached = this.#formCache[family].get(route)
+    if (cached !== undefined) return cached
     const path = pathOf(route, family, nextHops, this.#agreement)
     const envelope = announcement(path)
     const fits = roomForPrefixes(envelope) >= LONGEST_PREFIX_BYTES
     if (!fits) this.#onTooLong(prefix)
     const form = fits ? { key: JSON.stringify(path), envelope } : this.#withdrawals[family]
-    this.#forms[family].set(route, form)
+    this.#formCache[family].set(route, form)
     return form
   }
 }

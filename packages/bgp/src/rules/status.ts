@@ -44,14 +44,14 @@ export interface MessageCounts {
 
 export interface Down {
   readonly reason: DownReason
-  /** It is printable, and may quote the router. */
+  /** An explanation for people, in printable characters. It may quote the router. */
   readonly detail: string
   /** With SessionHeldByAnother: the other session exists now, and has outlasted FOREIGN_LASTING_MS. */
   readonly isLasting?: boolean
 }
 
 export interface SessionStatus {
-  /** It is undefined until an unnumbered peer is heard. */
+  /** The peer's address. It is undefined until an unnumbered peer is heard. */
   readonly address: Ip | undefined
   readonly state: SessionState
   /** Why the state is not Established. It stays during the next attempt. */
@@ -123,15 +123,15 @@ const DISAGREEMENTS: ReadonlySet<DownReason> = new Set<DownReason>([
   'FaultyMessage',
 ])
 
-/** Whether a router has spoken BGP in the attempt that ended so. */
+/** Whether the reason is a disagreement in BGP, which shows that a router has answered. */
 export const hasAnswered = ({ reason }: Down): boolean => DISAGREEMENTS.has(reason)
 
 /**
- * After an error, routers turn connections away for minutes. Those refusals must not hide the cause: a disagreement stays the reason, and
- * any other end of the last session is named.
+ * Chooses the reason to show after a failed attempt. After an error, routers refuse connections for minutes, which must not hide
+ * the cause. So an earlier disagreement stays the reason, and any other end of the last session is added to the detail.
  */
-export function mostTellingDown(before: Down | undefined, now: Down, lastEnd: Down | undefined): Down {
-  if (now === before || (now.reason !== 'ClosedBeforeOpen' && now.reason !== 'ConnectionRefused')) return now
+export function mostTellingDown(before: Down | undefined, latest: Down, lastEnd: Down | undefined): Down {
+  if (latest === before || (latest.reason !== 'ClosedBeforeOpen' && latest.reason !== 'ConnectionRefused')) return latest
   if (before !== undefined && hasAnswered(before)) return before
-  return lastEnd === undefined ? now : { ...now, detail: `${now.detail}; the last session ended with ${lastEnd.reason}` }
+  return lastEnd === undefined ? latest : { ...latest, detail: `${latest.detail}; the last session ended with ${lastEnd.reason}` }
 }

@@ -1,29 +1,37 @@
-/** All times of a BGP session. */
+/** The timeouts and intervals of a BGP session. */
 
-/** RFC 4271 §10. Routers may enforce a minimum, so the default is not shorter. */
+/** The hold time that RFC 4271 §10 suggests. Routers may enforce a minimum, so the default is not shorter. */
 export const DEFAULT_HOLD_MS = 90_000
 /** The longest pause between two dials. With RFC 4271's 120 s a router would learn of a returned node minutes late. */
 export const DEFAULT_CONNECT_MS = 10_000
-/** A wrong password causes no error, only silence. */
+/** The timeout of the TCP handshake. It is needed because a wrong MD5 password causes no error, only silence. */
 export const DIAL_TIMEOUT_MS = 10_000
-/** Routers delay their OPEN by 5 s at most. With the 4 minutes of RFC 4271 §8.2.2, a corrected router would wait as long for the next dial. */
+/**
+ * How long to wait for the router's OPEN, which routers delay by 5 s at most. With the 4 minutes of RFC 4271 §8.2.2, a corrected
+ * router would wait as long for the next dial.
+ */
 export const OPEN_TIMEOUT_MS = 15_000
 /** A peer that reads nothing for this long, and for twice the hold time, is given up (RFC 9687). */
 export const SEND_HOLD_MS = 480_000
-/** After a session that lasted this long, the pauses begin at 0 again. */
+/** A session that has lasted this long resets the backoff. */
 export const STABLE_MS = 30_000
 /**
  * The router keeps the routes this long for the next speaker, as with MetalLB. Every rollout needs the time, for an image and a slow start.
  * It costs traffic only if the node dies while its speaker is away: otherwise BFD or the hold timer end the session without a restart.
  */
 export const DEFAULT_RESTART_SECONDS = 120
-/** Another daemon whose session has ended may be restarting. This is the usual restart time of such daemons. */
+/**
+ * After another daemon's session has ended, the speaker leaves it this long to return. That is such daemons' usual restart time.
+ */
 export const FOREIGN_RESTART_MS = 120_000
-/** The pod that this speaker replaces may hold its session for some seconds more. A session that outlasts this time is not that one. */
+/**
+ * Another program's session that lasts this long is not that of the pod which this speaker replaces: that one ends within
+ * seconds.
+ */
 export const FOREIGN_LASTING_MS = 8_000
 /** A speaker that shall take a session over checks this often whether the other daemon has gone. */
 export const TAKE_OVER_POLL_MS = 1_000
-/** Between two router advertisements on the link of an unnumbered peer (RFC 4861 §10, RTR_SOLICITATION_INTERVAL). */
+/** The interval of our router advertisements to an unnumbered peer (RFC 4861 §10, RTR_SOLICITATION_INTERVAL). */
 export const ADVERTISE_EVERY_MS = 4_000
 
 /** RFC 4271 §10: timers run for 75 to 100 % of their time, so that the nodes do not act in step. */

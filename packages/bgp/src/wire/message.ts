@@ -75,11 +75,11 @@ const badLength = (length: number): Faulty => faulty('bad message length', bytes
 
 /** Cuts a stream into messages. Between two calls it keeps less than one message. */
 export class MessageReader {
-  #rest = new Uint8Array(0);
+  #partialMessage = new Uint8Array(0);
 
-  /** A faulty message is the last one. */
+  /** Yields the messages that this chunk completes. It stops after a faulty one, and the session must then end. */
   *read(chunk: Uint8Array): Generator<Message | Faulty> {
-    let b = this.#rest.length === 0 ? chunk : concatBytes(this.#rest, chunk)
+    let b = this.#partialMessage.length === 0 ? chunk : concatBytes(this.#partialMessage, chunk)
     let message = decodeMessage(b)
     while (!isDrop(message)) {
       yield message
@@ -87,6 +87,6 @@ export class MessageReader {
       message = decodeMessage(b)
     }
     if (message.drop === 'bgp-faulty') yield message
-    else this.#rest = new Uint8Array(b)
+    else this.#partialMessage = new Uint8Array(b)
   }
 }

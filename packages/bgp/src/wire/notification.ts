@@ -53,7 +53,7 @@ const ERRORS = {
 
 export type ErrorName = keyof typeof ERRORS
 const NAMES = new Map(Object.entries(ERRORS).map(([name, numbers]) => [numbers.join('/'), name as ErrorName]))
-/** RFC 9003 allows 255 bytes, but routers that follow RFC 8203 take no more than this. */
+/** The limit of a shutdown message. RFC 9003 allows 255 bytes, but routers that follow RFC 8203 take no more than this. */
 const MAX_TEXT_BYTES = 128
 
 export function notification(name: ErrorName, data: ArrayLike<number> = []): Notification {
@@ -81,7 +81,7 @@ export const faulty = (name: ErrorName, data?: ArrayLike<number>): Faulty => ({
 export const errorName = ({ code, subcode }: Notification): ErrorName | undefined =>
   NAMES.get(`${code}/${subcode}`) ?? NAMES.get(`${code}/0`)
 
-/** `6/2 administrative shutdown: "rack 7 is moved"` */
+/** Words a NOTIFICATION for people, as in `6/2 administrative shutdown: "rack 7 is moved"`. */
 export function describeNotification(message: Notification): string {
   const { code, subcode, data } = message
   const name = errorName(message)

@@ -47,8 +47,8 @@ export function encodeOpen(open: Open): Uint8Array {
 }
 
 /**
- * The F bit is always set, because the kernel forwards without the speaker. The N bit (RFC 8538) never is: with it FRR takes an expired
- * hold timer for a restart, and keeps the routes of a dead node.
+ * Encodes the capability for graceful restart. The Forwarding State bit is set, because the kernel forwards without the speaker.
+ * The N bit (RFC 8538) is not: with it FRR takes an expired hold timer for a restart, and keeps the routes of a dead node.
  */
 const encodeRestart = ({ restarted, seconds }: NonNullable<Open['gracefulRestart']>, families: readonly Family[]) => [
   ...bytes16((restarted ? RESTARTED : 0) | seconds),

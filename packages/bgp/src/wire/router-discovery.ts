@@ -10,7 +10,10 @@ import { type Drop, drop, type Mac, macBytes, u8 } from '@clarion/inet'
 export const ROUTER_ADVERTISEMENT = 134
 const ROUTER_SOLICITATION = 133
 const ADVERTISEMENT_BYTES = 16
-/** An experimental option (RFC 4727), which routers ignore, with the letters `clarin`. It follows the MAC. */
+/**
+ * Marks a speaker's advertisement, so that other speakers do not take it for a router. It is an experimental option (RFC 4727),
+ * which routers ignore, with the letters `clarin`. It follows the MAC.
+ */
 const SPEAKER_MARK = [253, 1, 0x63, 0x6c, 0x61, 0x72, 0x69, 0x6e]
 const MARK_AT = ADVERTISEMENT_BYTES + 8
 
@@ -20,11 +23,14 @@ export const encodeSolicitation = (): Uint8Array => Uint8Array.of(ROUTER_SOLICIT
 export const encodeAdvertisement = (mac: Mac): Uint8Array =>
   Uint8Array.of(ROUTER_ADVERTISEMENT, ...new Uint8Array(ADVERTISEMENT_BYTES - 1), 1, 1, ...macBytes(mac), ...SPEAKER_MARK)
 
-/** Returns undefined for the advertisement of a router. */
+/** Returns why the message must be ignored, or undefined for a valid advertisement without the speakers' mark. */
 export function checkAdvertisement(b: Uint8Array): Drop<'ra-malformed' | 'ra-from-speaker'> | undefined {
   if (b.length < ADVERTISEMENT_BYTES || u8(b, 0) !== ROUTER_ADVERTISEMENT || u8(b, 1) !== 0) return drop('ra-malformed')
   return SPEAKER_MARK.every((byte, i) => b[MARK_AT + i] === byte) ? drop('ra-from-speaker') : undefined
 }
 
-/** RouterOS sends such advertisements with `ra-lifetime=none`. So do speakers of 0.3, which have no mark. */
+/**
+ * Whether all fields of an advertisement are 0. Its sender may be a speaker of 0.3, which has no mark, or RouterOS with
+ * `ra-lifetime=none`.
+ */
 export const isAllZeros = (b: Uint8Array): boolean => b.subarray(4, ADVERTISEMENT_BYTES).every((byte) => byte === 0)

@@ -18,23 +18,23 @@ const REQUEST_LIST = 0x301 // NLM_F_REQUEST, NLM_F_DUMP
 const ADDRESS_FAMILIES = { ipv4: 2, ipv6: 10 }
 const IPPROTO_TCP = 6
 const ONLY_ESTABLISHED = 1 << 1
-const [REQUEST_ID, ANSWER_ID, ID_BYTES] = [24, 20, 48]
+const [REQUEST_ID_OFFSET, ANSWER_ID_OFFSET, ID_BYTES] = [24, 20, 48]
 
 export interface BoundConnection extends TcpConnection {
-  /** It is 0 if the socket is bound to no device. */
+  /** The index of the interface or VRF to which the socket is bound, or 0 for none. */
   readonly deviceIndex: number
 }
 
 /** Requests the established connections that have this local port. */
 export function encodeSocketDump(family: Family, localPort: number): Uint8Array {
-  const view = new DataView(new ArrayBuffer(REQUEST_ID + ID_BYTES))
+  const view = new DataView(new ArrayBuffer(REQUEST_ID_OFFSET + ID_BYTES))
   view.setUint32(0, view.byteLength, true)
   view.setUint16(4, SOCK_DIAG_BY_FAMILY, true)
   view.setUint16(6, REQUEST_LIST, true)
   view.setUint8(16, ADDRESS_FAMILIES[family])
   view.setUint8(17, IPPROTO_TCP)
   view.setUint32(20, ONLY_ESTABLISHED, true)
-  view.setUint16(REQUEST_ID, localPort)
+  view.setUint16(REQUEST_ID_OFFSET, localPort)
   return new Uint8Array(view.buffer)
 }
 
@@ -43,14 +43,14 @@ export function decodeSocketDump(b: Uint8Array): { readonly connections: readonl
   const view = new DataView(b.buffer, b.byteOffset, b.length)
   const connections: BoundConnection[] = []
   for (let at = 0; at < b.length; ) {
-    const id = at + ANSWER_ID
+    const id = at + ANSWER_ID_OFFSET
     const isSocket = id + ID_BYTES <= b.length && view.getUint16(at + 4, true) === SOCK_DIAG_BY_FAMILY
     if (!isSocket) return { connections, isLast: true }
     const addressBytes = b[at + 16] === ADDRESS_FAMILIES.ipv4 ? 4 : 16
     const [local, remote] = [id + 4, id + 20].map((start) => ipFromBytes(b.subarray(start, start + addressBytes)))
     if (local && remote)
       connections.push({ local, localPort: view.getUint16(id), remote, deviceIndex: view.getUint32(id + 36, true) })
-    at += Math.max(ANSWER_ID + ID_BYTES, (view.getUint32(at, true) + 3) & ~3)
+    at += Math.max(ANSWER_ID_OFFSET + ID_BYTES, (view.getUint32(at, true) + 3) & ~3)
   }
   return { connections, isLast: false }
 }

@@ -12,6 +12,7 @@ export interface TcpConnection {
   readonly remote: Ip
 }
 
+/** Captures the local address and port, and the remote address and port, of an established connection. */
 const ESTABLISHED = /^ *\d+: ((?:[\dA-F]{8})+):([\dA-F]{4}) ((?:[\dA-F]{8})+):([\dA-F]{4}) 01 /
 
 /** Returns the line's connection if it is established and has `port` at either end. */

@@ -11,7 +11,7 @@ import { concatBytes, type Family, familyOf, type Ip, ipBytes, u16 } from '@clar
 import { AFI, bytes16, bytes32, HEADER_BYTES, MAX_MESSAGE_BYTES, SAFI_UNICAST, twoOctetAs } from './fields.ts'
 import { type Faulty, faulty } from './notification.ts'
 
-/** The parts stay bytes: the speaker uses no received route, so no attribute can be a reason to end the session. */
+/** An UPDATE whose parts stay undecoded. The speaker uses no received route, so a bad attribute need not end the session. */
 export interface Update {
   readonly type: 'update'
   readonly withdrawn: Uint8Array
@@ -21,7 +21,7 @@ export interface Update {
 
 export interface Path {
   readonly family: Family
-  /** The second one is link-local (RFC 2545 §3). */
+  /** The next hop, and optionally a second, link-local one (RFC 2545 §3). */
   readonly nextHops: readonly [Ip] | readonly [Ip, Ip]
   readonly asPath: readonly number[]
   readonly fourOctetAs: boolean
@@ -73,9 +73,9 @@ export function encodeUpdate({ withdrawn, attributes, announced }: Update): Uint
 
 export function announcement(path: Path): Envelope {
   const nextHops = path.nextHops.flatMap((ip) => [...ipBytes(ip)])
-  const isPlain = familyOf(path.nextHops[0]) === 'ipv4'
-  const attributes = encodeAttributes(path, isPlain ? nextHops : [])
-  if (isPlain) return (announced) => ({ ...EMPTY, attributes, announced })
+  const hasIpv4NextHop = familyOf(path.nextHops[0]) === 'ipv4'
+  const attributes = encodeAttributes(path, hasIpv4NextHop ? nextHops : [])
+  if (hasIpv4NextHop) return (announced) => ({ ...EMPTY, attributes, announced })
   const head = Uint8Array.of(...bytes16(AFI[path.family]), SAFI_UNICAST, nextHops.length, ...nextHops, 0)
   // RFC 7606 §5.1: the attribute with the prefixes comes first.
   return (prefixes) => ({ ...EMPTY, attributes: concatBytes(attribute(MP_REACH_NLRI, concatBytes(head, prefixes)), attributes) })
@@ -87,7 +87,7 @@ export function withdrawal(family: Family, extendedNextHop: boolean): Envelope {
   return (prefixes) => ({ ...EMPTY, attributes: attribute(MP_UNREACH_NLRI, concatBytes(head, prefixes)) })
 }
 
-/** RFC 4724 §2 */
+/** Returns the End-of-RIB marker, which is an empty withdrawal (RFC 4724 §2). */
 export const endOfRib = (family: Family): Update => withdrawal(family, false)(NONE)
 
 export const roomForPrefixes = (envelope: Envelope): number =>
