@@ -61,8 +61,10 @@ export function listAttempts({ sample }: Pick<Evidence, 'sample'>, found: readon
   })
 }
 
-const placeOf = ({ kind, why }: Found): KnownFault['place'] =>
-  kind === 'lost-pods' ? 'Node' : why === 'NoEndpoints' ? 'Pod' : 'Way'
+function placeOf({ kind, why }: Found): KnownFault['place'] {
+  if (kind === 'lost-pods') return 'Node'
+  return why === 'NoEndpoints' ? 'Pod' : 'Way'
+}
 
 /** Words a finding for a report about one Service. A finding about that Service omits its name, unless it has a named reason. */
 export const describeFault = (finding: Found): string =>

@@ -54,7 +54,7 @@ function describeState({ result, ports }: Attempt): string {
  */
 function levelOf({ result, ports, caveat }: Attempt): Level {
   if (result === 'Untried') return 'skipped'
-  if (ports.every((port) => isAccepted(port) && port.reply !== 'silent' && !hasWrongReply(port)))
-    return caveat === null ? 'ok' : 'note'
+  const allPortsWork = ports.every((port) => isAccepted(port) && port.reply !== 'silent' && !hasWrongReply(port))
+  if (allPortsWork) return caveat === null ? 'ok' : 'note'
   return caveat === null ? 'problem' : 'warning'
 }

@@ -106,8 +106,11 @@ export interface FindingLine extends Pick<Finding, 'level' | 'message' | 'remedy
 export const writeLines = (findings: readonly Found[]): readonly FindingLine[] => arrangeByCause(findings).flatMap(joinAlike)
 
 function groupAlike(findings: readonly Found[]): readonly (readonly Found[])[] {
-  const likenessOf = ({ kind, level, causes, likeness, line, state, message, remedy }: Found): string =>
-    causes.length > 0 ? `${kind} hence ${state ?? message}` : `${kind} ${level} ${likeness ?? line ?? [state, message, remedy]}`
+  const likenessOf = ({ kind, level, causes, likeness, line, state, message, remedy }: Found): string => {
+    // Under a cause, neither the level nor the fix is printed, so they do not separate lines.
+    if (causes.length > 0) return `${kind} hence ${state ?? message}`
+    return `${kind} ${level} ${likeness ?? line ?? [state, message, remedy]}`
+  }
   return [...Map.groupBy(findings, likenessOf).values()]
 }
 

@@ -41,13 +41,18 @@ export async function readServicePods(service: ServiceView, list: ListObjects): 
   const pods = (await list(pathOfSlices(service), slice))
     ?.flatMap(({ endpoints }) => endpoints ?? [])
     .map(
-      ({ addresses, nodeName, targetRef, conditions: { ready, terminating } }): ServicePod => ({
+      ({ addresses, nodeName, targetRef, conditions }): ServicePod => ({
         name: targetRef?.name ?? addresses.join(', '),
         node: nodeName,
-        state: terminating ? 'terminating' : ready ? 'ready' : 'not ready',
+        state: podStateOf(conditions),
       }),
     )
   return pods && [...new Map(pods.map((pod) => [pod.name, pod])).values()]
+}
+
+function podStateOf({ ready, terminating }: z.output<typeof endpoint>['conditions']): ServicePod['state'] {
+  if (terminating) return 'terminating'
+  return ready ? 'ready' : 'not ready'
 }
 
 /** Lists the Service's events, newest first. Returns undefined if the list fails. */

@@ -179,15 +179,16 @@ function classifyFailure(trial: Trial, failure: Failure): Classified {
     const verdict = { outcome: 'Fails', message: `${failed}: look at ${PLACES[place]}.` } as const
     return { verdict, caveat, place, message: `${results}. Look ${look}`, remedy }
   }
+  const verdict = { outcome: isPartial ? 'CannotTell' : 'Fails', message: `${failed}; ${caveat}.` } as const
+  if (filter === null) return { verdict, caveat, place, message: `${results}. If clients need ${closed}, look ${look}`, remedy }
   const snatAdvice = adviseOnSourceNat(trial, failure)
+  const nextStep = snatAdvice ? `${snatAdvice}. Otherwise ${remedy}` : remedy
   return {
-    verdict: { outcome: isPartial ? 'CannotTell' : 'Fails', message: `${failed}; ${caveat}.` },
+    verdict,
     caveat,
     place,
-    message:
-      filter === null ? `${results}. If clients need ${closed}, look ${look}` : `${results}; ${filter}. If not, look ${look}`,
-    remedy:
-      filter === null ? remedy : `${ALLOW_MACHINE}. If that fails too, ${snatAdvice ? `${snatAdvice}. Otherwise ` : ''}${remedy}`,
+    message: `${results}; ${filter}. If not, look ${look}`,
+    remedy: `${ALLOW_MACHINE}. If that fails too, ${nextStep}`,
   }
 }
 

@@ -87,5 +87,6 @@ function chooseControls(
   }
   const working = sample.filter(hasWorked)
   const flawless = working.filter((service) => !hasFailed(outcomes.get(service)))
-  return [flawless, working].find(({ length }) => length > 0) ?? others.filter(hasWorked)
+  if (flawless.length > 0) return flawless
+  return working.length > 0 ? working : others.filter(hasWorked)
 }

@@ -173,9 +173,9 @@ function listUnproven(
   const why = hasAffinity
     ? 'its session affinity sends this machine to one pod'
     : `${countOf(max, 'connection is', 'connections are')} too few for its pods`
-  return [
-    ...(results.some(({ reply }) => reply === 'acknowledged') ? ['Ports of unknown protocols got no data.'] : []),
-    ...(untested.length > 0 ? [`Port ${nameSome(untested)} of ${key} was not tested.`] : []),
-    ...(neededDials > max ? [`A broken node of ${key} may have been missed, because ${why}.`] : []),
-  ]
+  const messages: string[] = []
+  if (results.some(({ reply }) => reply === 'acknowledged')) messages.push('Ports of unknown protocols got no data.')
+  if (untested.length > 0) messages.push(`Port ${nameSome(untested)} of ${key} was not tested.`)
+  if (neededDials > max) messages.push(`A broken node of ${key} may have been missed, because ${why}.`)
+  return messages
 }

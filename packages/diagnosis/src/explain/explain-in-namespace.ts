@@ -75,7 +75,9 @@ function readDecision({ key, ips, allocatedFromPool, assignedCondition: conditio
       : (condition?.message ?? '')
   const refusal = condition?.status === 'False' ? { why: condition.reason, message, remedy } : null
   const isForeign = ips.length > 0 && allocatedFromPool === undefined
-  const decision = refusal !== null || ips.length === 0 ? 'Refused' : isForeign ? 'NotOurs' : 'Kept'
+  let decision = 'Kept'
+  if (refusal !== null || ips.length === 0) decision = 'Refused'
+  else if (isForeign) decision = 'NotOurs'
   return {
     decision,
     addresses: ips,

@@ -77,11 +77,9 @@ export async function explainService(
     otherAllocatorRemedy && reason && ['OutsideEveryPool', 'IPNotAllowed'].includes(reason.why)
       ? { ...reason, remedy: otherAllocatorRemedy }
       : reason
-  const mayGetTraffic = new Set(
-    [...candidates.filter(({ rank }) => rank !== null), ...(bgp?.routes.filter(({ peer }) => peer !== null) ?? [])].map(
-      ({ node }) => node,
-    ),
-  )
+  const rankedCandidates = candidates.filter(({ rank }) => rank !== null)
+  const routesWithPeer = bgp?.routes.filter(({ peer }) => peer !== null) ?? []
+  const mayGetTraffic = new Set([...rankedCandidates, ...routesWithPeer].map(({ node }) => node))
   const parts = {
     ...describeService(view, connection, at, evidence.deadNodes),
     claims: claims.map(({ address, pool, phase }) => ({ address, pool, phase })),

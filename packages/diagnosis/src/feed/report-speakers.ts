@@ -160,12 +160,10 @@ function listLiveSessions(connection: ClusterConnection, nodes: readonly NodeRep
 function describeLimits(testimonies: readonly Testimony[], hasUnasked: boolean): readonly string[] {
   const oldSpeakers = testimonies.flatMap(({ speaker }) => (speaker.movesSince === null ? speaker.node : []))
   const only = hasUnasked && testimonies.length === 1 ? testimonies[0]?.speaker.node : undefined
-  return [
-    ...(oldSpeakers.length > 0
-      ? [`speakers before 0.3 report moves seconds late, and measure no outage: ${nameSome(oldSpeakers)}`]
-      : []),
-    ...(only === undefined
-      ? []
-      : [`only the speaker of ${only} is asked, so the interfaces and outages of other nodes are not known`]),
-  ]
+  const notes: string[] = []
+  if (oldSpeakers.length > 0)
+    notes.push(`speakers before 0.3 report moves seconds late, and measure no outage: ${nameSome(oldSpeakers)}`)
+  if (only !== undefined)
+    notes.push(`only the speaker of ${only} is asked, so the interfaces and outages of other nodes are not known`)
+  return notes
 }

@@ -137,11 +137,14 @@ function listReady(
 
 /** The endpoints among which the proxy of a node chooses. As in kube-proxy, hints count only if every endpoint has them. */
 export function chooseEndpoints(ready: readonly Endpoint[], node: string, zone: string | undefined): readonly Endpoint[] {
-  const hinted = (kind: 'forNodes' | 'forZones', wanted: string | undefined) =>
-    ready.every(({ hints }) => hints[kind]?.length)
-      ? ready.filter(({ hints }) => hints[kind]?.some(({ name }) => name === wanted))
-      : []
-  return [hinted('forNodes', node), hinted('forZones', zone)].find(({ length }) => length > 0) ?? ready
+  const hinted = (kind: 'forNodes' | 'forZones', wanted: string | undefined) => {
+    if (!ready.every(({ hints }) => hints[kind]?.length)) return []
+    return ready.filter(({ hints }) => hints[kind]?.some(({ name }) => name === wanted))
+  }
+  const forNode = hinted('forNodes', node)
+  if (forNode.length > 0) return forNode
+  const forZone = hinted('forZones', zone)
+  return forZone.length > 0 ? forZone : ready
 }
 
 /** This type compiles only if the schemas above agree with Kubernetes' own types. */

@@ -41,12 +41,7 @@ export function reportedPart(
   const states: ServiceState[] = []
   const silent: SilentSpeaker[] = []
   for (const { from, answer } of replies) {
-    const read =
-      'failure' in answer
-        ? answer
-        : answer.status === 404
-          ? { failure: 'it does not know this Service yet' }
-          : readServiceState(answer.body)
+    const read = parseReply(answer)
     if ('failure' in read) silent.push({ from, failure: read.failure })
     else states.push(read.state)
   }
@@ -84,6 +79,12 @@ export function reportedPart(
     ),
     notes: [...conflictNotes(states), ...disagreements, ...notes],
   }
+}
+
+function parseReply(answer: SpeakerReply['answer']) {
+  if ('failure' in answer) return answer
+  if (answer.status === 404) return { failure: 'it does not know this Service yet' }
+  return readServiceState(answer.body)
 }
 
 /** Finds the nodes outside the subnets of all the Service's IPs. They elect an owner on their own LAN, where no client asks. */

@@ -47,8 +47,10 @@ export function bgpPart(
   const reach = createReach(announceFacts, sessions)(service.key)
   const waits = believedWaits(facts)
   const adviseOn = ({ name }: NodeView): string => {
-    const [verdict, wait] = [health.get(name), waits.get(name)]
-    return verdict ? describeHealth(verdict).remedy : wait ? bgpWords(wait).remedy : ''
+    const nodeHealth = health.get(name)
+    if (nodeHealth) return describeHealth(nodeHealth).remedy
+    const wait = waits.get(name)
+    return wait ? bgpWords(wait).remedy : ''
   }
   const sortedNodes = [...announceFacts.nodes.values()].sort((a, b) => a.name.localeCompare(b.name))
   const refusingNodes = new Set(bgpFaults.flatMap((fault) => fault.nodes ?? []))

@@ -37,17 +37,16 @@ export function peerReports(connection: ClusterConnection, names: readonly strin
   const configuredPeers = (facts.config.bgp?.peers ?? []).map(({ name }) => name)
   refuseUnknownPeers(names, [...configuredPeers, ...sessions.map(({ peer }) => peer)])
   const peersWithoutNode = (bgp?.peers ?? []).filter(({ name }) => !sessions.some(({ peer }) => peer === name))
+  const faults = [...('faults' in validation ? validation.faults : []), ...validation.bgpFaults.map(nameNodes)]
   const notes = [
-    ...[...('faults' in validation ? validation.faults : []), ...validation.bgpFaults.map(nameNodes)].map(
-      ({ message }) => `the configuration is refused, and the last valid one stays in force: ${message}`,
-    ),
+    ...faults.map(({ message }) => `the configuration is refused, and the last valid one stays in force: ${message}`),
     ...facts.faults.map(({ where, message }) => `${where}: ${message}`),
     ...peersWithoutNode.map(({ name }) => `BGPPeer ${name} selects no node`),
-    ...(sessions.length > 0 && facts.config.bgp?.advertisements.length === 0
-      ? ['there is no BGPAdvertisement, so the sessions carry no routes']
-      : []),
-    ...[whyUnchecked(unread, facts.config) ?? []].flat(),
   ]
+  if (sessions.length > 0 && facts.config.bgp?.advertisements.length === 0)
+    notes.push('there is no BGPAdvertisement, so the sessions carry no routes')
+  const unchecked = whyUnchecked(unread, facts.config)
+  if (unchecked !== null) notes.push(unchecked)
   return {
     cluster: connection.name,
     at,

@@ -22,7 +22,8 @@ export function findUnhealthyNodes({ health }: Evidence): readonly Finding[] {
     const { reason: why, effect } = verdict
     if (isBootWait(why)) return []
     const { message, remedy } = describeHealth(verdict)
-    return [{ ...(effect === 'RanksLast' ? problem : warning)(message, remedy), name, is: 'node', state: STATES[why], why }]
+    const finding = effect === 'RanksLast' ? problem(message, remedy) : warning(message, remedy)
+    return [{ ...finding, name, is: 'node', state: STATES[why], why }]
   })
 }
 

@@ -135,7 +135,8 @@ export function findWaiting({ connection, allocation, services }: Evidence): rea
  * invalid, because the rules then refuse every Service.
  */
 export function findRefused({ connection, allocation: { isBlind, config, services, refusals } }: Evidence): readonly Finding[] {
-  return (isBlind || config === undefined || awaitsFirstPool(connection.facts) ? [] : services).flatMap(({ key, ips }) => {
+  if (isBlind || config === undefined || awaitsFirstPool(connection.facts)) return []
+  return services.flatMap(({ key, ips }) => {
     const reason = ips.length > 0 ? refusals.get(key) : undefined
     if (reason === undefined || reason.why === 'MassReleaseHeld') return []
     return { level: 'problem', name: key, is: 'service', state: 'request refused', ...reason }

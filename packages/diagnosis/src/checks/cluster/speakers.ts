@@ -190,23 +190,21 @@ export function describeSpeakers({ connection, speakers, neighbours }: Evidence)
   const others =
     speakerless.length === 0 ? '' : `. None runs on ${nameSome(speakerless)}: see speaker.tolerations and speaker.nodeSelector`
   const names = speakers.nodes.map(({ name }) => name)
-  return [
-    ...(unread.has('Node') || unread.has('Pod')
-      ? [skipped('Nodes or pods may not be listed, so missing speakers are not found')]
-      : []),
-    ...(speakerless.length > 0 && isUnread(neighbours)
-      ? [skipped(`it cannot be read whether the DaemonSet wants a speaker on ${nameSome(speakerless)}`)]
-      : []),
-    ...(names.length === 0 ? [] : [ok(`${speakers.isLive ? 'they' : 'their pods'} run on ${nameSome(names)}${others}`)]),
-  ]
+  const findings: Finding[] = []
+  if (unread.has('Node') || unread.has('Pod'))
+    findings.push(skipped('Nodes or pods may not be listed, so missing speakers are not found'))
+  if (speakerless.length > 0 && isUnread(neighbours))
+    findings.push(skipped(`it cannot be read whether the DaemonSet wants a speaker on ${nameSome(speakerless)}`))
+  if (names.length > 0) findings.push(ok(`${speakers.isLive ? 'they' : 'their pods'} run on ${nameSome(names)}${others}`))
+  return findings
 }
 
 /** Reports the speakers that were not queried or did not answer, as skipped checks. */
 export function listUnasked({ connection, states, silent }: Evidence): readonly Finding[] {
-  const [asked, reachable] = [states.length + silent.length, connection.speakers().length]
-  return [...(asked < reachable ? [`only ${asked} of ${reachable} speakers were asked`] : []), ...silenceNotes(silent)].map(
-    skipped,
-  )
+  const asked = states.length + silent.length
+  const total = connection.speakers().length
+  const limitNotes = asked < total ? [`only ${asked} of ${total} speakers were asked`] : []
+  return [...limitNotes, ...silenceNotes(silent)].map(skipped)
 }
 
 export const describeCarriers = ({ states }: Evidence): readonly Finding[] =>

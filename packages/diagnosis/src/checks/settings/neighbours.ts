@@ -35,15 +35,16 @@ export function checkNeighbours(evidence: Evidence): readonly Finding[] {
   const config = typeof cilium === 'string' ? undefined : cilium?.config
   const hasKubeProxy = daemonSets.some(({ metadata }) => metadata.name === 'kube-proxy')
   const speaker = findSpeakerDaemonSet(cluster, daemonSets)?.spec.template.spec.containers[0]
-  return [
-    ...serviceLbFindings(daemonSets, cluster.settings),
-    ...(router === undefined ? [] : kubeRouterFindings(cluster, router)),
-    ...(typeof cilium === 'string' ? [skipped(`Cilium is not checked: ${cilium}`)] : []),
-    ...(config === undefined || isOnlyRouted(evidence) ? [] : hostFirewallFindings(cluster, config, states)),
-    ...(config === undefined ? [] : vlanFindings(cluster, config, states)),
-    ...(hasKubeProxy || !waitsForProxy(speaker) ? [] : healthPortFindings(router, config)),
-    ...(config === undefined ? [] : taintFindings(config, speaker)),
-  ]
+  const findings = [...serviceLbFindings(daemonSets, cluster.settings)]
+  if (router !== undefined) findings.push(...kubeRouterFindings(cluster, router))
+  if (typeof cilium === 'string') findings.push(skipped(`Cilium is not checked: ${cilium}`))
+  if (config !== undefined) {
+    if (!isOnlyRouted(evidence)) findings.push(...hostFirewallFindings(cluster, config, states))
+    findings.push(...vlanFindings(cluster, config, states))
+  }
+  if (!hasKubeProxy && waitsForProxy(speaker)) findings.push(...healthPortFindings(router, config))
+  if (config !== undefined) findings.push(...taintFindings(config, speaker))
+  return findings
 }
 
 export const describeNeighbours = ({ neighbours }: Evidence): readonly Finding[] =>
