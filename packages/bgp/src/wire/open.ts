@@ -35,13 +35,11 @@ const FORWARDING = 0x80
 
 export function encodeOpen(open: Open): Uint8Array {
   const capability = (code: number, value: readonly number[]) => [code, value.length, ...value]
-  const capabilities = [
-    ...open.families.flatMap((family) => capability(MULTIPROTOCOL, [...bytes16(AFI[family]), 0, SAFI_UNICAST])),
-    ...(open.routeRefresh ? capability(ROUTE_REFRESH, []) : []),
-    ...(open.extendedNextHop ? capability(EXTENDED_NEXT_HOP, IPV4_VIA_IPV6) : []),
-    ...(open.fourOctetAs ? capability(FOUR_OCTET_AS, bytes32(open.as)) : []),
-    ...(open.gracefulRestart ? capability(GRACEFUL_RESTART, encodeRestart(open.gracefulRestart, open.families)) : []),
-  ]
+  const capabilities = open.families.flatMap((family) => capability(MULTIPROTOCOL, [...bytes16(AFI[family]), 0, SAFI_UNICAST]))
+  if (open.routeRefresh) capabilities.push(...capability(ROUTE_REFRESH, []))
+  if (open.extendedNextHop) capabilities.push(...capability(EXTENDED_NEXT_HOP, IPV4_VIA_IPV6))
+  if (open.fourOctetAs) capabilities.push(...capability(FOUR_OCTET_AS, bytes32(open.as)))
+  if (open.gracefulRestart) capabilities.push(...capability(GRACEFUL_RESTART, encodeRestart(open.gracefulRestart, open.families)))
   const fixed = [VERSION, ...bytes16(twoOctetAs(open.as)), ...bytes16(open.holdSeconds), ...ipBytes(open.identifier)]
   return Uint8Array.from([...fixed, capabilities.length + 2, CAPABILITIES, capabilities.length, ...capabilities])
 }
