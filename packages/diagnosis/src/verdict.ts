@@ -4,7 +4,7 @@
  */
 import { countOf } from '@clarion/ui'
 import { isProblem } from './checks/finding.ts'
-import { type FindingLine, type Found, joinAlike, writeLines } from './checks/run-checks.ts'
+import { type FindingLine, type Found, mergeIntoLines, writeLines } from './checks/run-checks.ts'
 import { CHECKS } from './checks/table.ts'
 import { ifRead } from './cluster/reading.ts'
 import { nameSome } from './cluster/speaker-answers.ts'
@@ -68,7 +68,7 @@ function placeOf({ kind, why }: Found): KnownFault['place'] {
 
 /** Words a finding for a report about one Service. A finding about that Service omits its name, unless it has a named reason. */
 export const describeFault = (finding: Found): string =>
-  finding.is === 'service' && !finding.why ? finding.message : (joinAlike([finding])[0]?.message ?? '')
+  finding.is === 'service' && !finding.why ? finding.message : (mergeIntoLines([finding])[0]?.message ?? '')
 
 /** The result of `doctor`. `-o json` prints it. */
 export interface Examination {

@@ -1,7 +1,7 @@
 /** The form of a row, and the objects that rows apply. */
 
 import { HTTP_PORT, NAMESPACE } from '@clarion/lab/cluster/manifests'
-import { KUBERNETES } from '../../../packages/diagnosis/src/prediction/read-backends.ts'
+import { ENDPOINT_SLICE_CONTROLLER } from '../../../packages/diagnosis/src/prediction/read-backends.ts'
 import { mergePatch, type PlainObject, textAt } from '../../../packages/kinds/src/plain.ts'
 import type { Fix } from './fix.ts'
 import { NODES, type Place, type Site } from './site.ts'
@@ -60,7 +60,7 @@ export const endpoints = (name: string, nodes: readonly string[] = NODES, ready 
   metadata: {
     name,
     namespace: 'default',
-    labels: { 'kubernetes.io/service-name': name, 'endpointslice.kubernetes.io/managed-by': KUBERNETES },
+    labels: { 'kubernetes.io/service-name': name, 'endpointslice.kubernetes.io/managed-by': ENDPOINT_SLICE_CONTROLLER },
   },
   addressType: 'IPv4',
   ports: [{ name: '', port: HTTP_PORT }],

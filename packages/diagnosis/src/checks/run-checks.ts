@@ -103,7 +103,7 @@ export interface FindingLine extends Pick<Finding, 'level' | 'message' | 'remedy
   readonly cause?: string
 }
 
-export const writeLines = (findings: readonly Found[]): readonly FindingLine[] => arrangeByCause(findings).flatMap(joinAlike)
+export const writeLines = (findings: readonly Found[]): readonly FindingLine[] => arrangeByCause(findings).flatMap(mergeIntoLines)
 
 function groupAlike(findings: readonly Found[]): readonly (readonly Found[])[] {
   const likenessOf = ({ kind, level, causes, likeness, line, state, message, remedy }: Found): string => {
@@ -115,7 +115,7 @@ function groupAlike(findings: readonly Found[]): readonly (readonly Found[])[] {
 }
 
 /** Findings with the same words become one line, which names their subjects. */
-export function joinAlike(findings: readonly Found[]): readonly FindingLine[] {
+export function mergeIntoLines(findings: readonly Found[]): readonly FindingLine[] {
   return groupAlike(findings).flatMap((alike) => {
     const names = [...new Set(alike.flatMap(({ name }) => name ?? []))]
     return alike.slice(0, 1).map((first) => writeLine(first, names))

@@ -15,7 +15,7 @@ import {
   findWithoutPool,
 } from './cluster/configuration.ts'
 import { checkWebhook, describeLeader, findBlockedMarking, findControllerFaults, findNoLeader } from './cluster/controller.ts'
-import { findUnfinishedHandOver, NO_SESSION } from './cluster/frr-k8s.ts'
+import { findUnfinishedHandOver, NO_SESSION_REASONS } from './cluster/frr-k8s.ts'
 import { describeGossip, describeHeartbeats, findDeaf, findGossipOutsiders, findUnheard, findUnsteady } from './cluster/gossip.ts'
 import { findUnhealthyNodes, findWaitingSpeakers } from './cluster/health.ts'
 import { findLostPods } from './cluster/lost-pods.ts'
@@ -41,9 +41,9 @@ import {
   describeCarriers,
   describeSpeakers,
   findFormerKeys,
-  findFurtherLinks,
   findLoneSpeaker,
   findNodeFaults,
+  findSpareLinksDown,
   listUnasked,
 } from './cluster/speakers.ts'
 import { checkConnections } from './connections.ts'
@@ -85,7 +85,7 @@ const SERVICE_CAUSES = {
   gossip: forReason(...NO_SPEAKER_REASONS),
   'held-release': forReason('MassReleaseHeld', 'IPNotAllowed'),
   configuration: forReason('PoolsUnknown', 'FactsIncomplete', 'NoSpeakerAnnounces', 'ConfigNotLoaded'),
-  'frr-k8s': forReason(...NO_SESSION),
+  'frr-k8s': forReason(...NO_SESSION_REASONS),
   'further-link': forReason('LinksCut'),
   'other-allocator': forReason(undefined, 'IPNotAllowed', 'OtherAllocatorActive'),
   'no-pools': forReason('NoPools'),
@@ -157,7 +157,7 @@ export const CHECKS = defineChecks({
   },
   'further-link': {
     check: 'carrier',
-    find: findFurtherLinks,
+    find: findSpareLinksDown,
     stopsServices: true,
     otherwise: describeCarriers,
     headline: ['fault', counted('node has a link down', 'nodes have links down')],

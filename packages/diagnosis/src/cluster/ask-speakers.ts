@@ -45,7 +45,7 @@ export const reachByForward = ({ pods, ...target }: ForwardOptions): SpeakerAcce
   reachPorts(() => Array.from(pods(), ({ name: pod, node: from }) => ({ from, pod, open: openForwarded({ ...target, pod }) })))
 
 /** Reaches only the speaker of this machine. */
-export const reachHere = (port: number): SpeakerAccess =>
+export const reachLocalSpeaker = (port: number): SpeakerAccess =>
   reachPorts(() => [{ from: `127.0.0.1:${port}`, pod: undefined, open: openLocal({ host: '127.0.0.1', port }) }])
 
 /** Reaches each speaker by the Unix socket NODE.sock in `folder`, such as `ssh -L` makes. */

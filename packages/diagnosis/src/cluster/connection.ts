@@ -7,7 +7,7 @@ import { objectsOf, readManifests, readSources, type Sources } from '@clarion/fo
 import { isBgpKind, isPlainObject, OPTIONAL_KINDS, unknownIn, type WatchedKind } from '@clarion/kinds'
 import { type ApiClient, connectApi, leasePort, NoKubeconfig, readApi } from '@clarion/kube'
 import { CommandRefused, VERSION } from '@clarion/program'
-import { reachByForward, reachBySockets, reachHere, type SpeakerAccess } from './ask-speakers.ts'
+import { reachByForward, reachBySockets, reachLocalSpeaker, type SpeakerAccess } from './ask-speakers.ts'
 import { backsUpServices, type Installation, locateInstallation, mayNameServices, scopeOf, whyAssumed } from './installation.ts'
 import { adviseOnMissingCrd } from './missing-crd.ts'
 import type { ClusterOptions, Settings } from './settings.ts'
@@ -47,7 +47,7 @@ const ANNOUNCEMENT_KINDS: readonly WatchedKind[] = ['EndpointSlice', 'Node', 'Po
 /** The kinds that describe the cluster's own networks, which a pool should not overlap. */
 const CLUSTER_NETWORK_KINDS: readonly WatchedKind[] = ['ServiceCIDR']
 /** The kinds that `connectCluster` lists for every command. */
-export const KINDS_OF_ALL = [...NEEDED, ...ANNOUNCEMENT_KINDS, ...CLUSTER_NETWORK_KINDS]
+export const COMMON_KINDS = [...NEEDED, ...ANNOUNCEMENT_KINDS, ...CLUSTER_NETWORK_KINDS]
 const LEASE_TIMEOUT_MS = 30_000
 
 /** Returns a needed kind that the user may not list. */
@@ -65,7 +65,7 @@ export function findContextNamespace({ client, namespace }: ClusterConnection): 
 
 /** Further kinds that one command needs. */
 export interface KindsToRead {
-  /** Kinds to list in addition to KINDS_OF_ALL. */
+  /** Kinds to list in addition to COMMON_KINDS. */
   readonly also?: readonly WatchedKind[]
   /** Kinds that the server may not have. */
   readonly mayMiss?: readonly WatchedKind[]
@@ -108,7 +108,7 @@ export async function readFiles(paths: readonly string[]): Promise<Sources> {
 export const reachFolderSpeakers = (
   { speakerSockets, healthPort }: ClusterOptions,
   pods: () => Iterable<SpeakerPodView>,
-): SpeakerAccess => (speakerSockets === undefined ? reachHere(healthPort) : reachBySockets(speakerSockets, pods))
+): SpeakerAccess => (speakerSockets === undefined ? reachLocalSpeaker(healthPort) : reachBySockets(speakerSockets, pods))
 
 /** Calls `read` if the path is a folder, and turns each failure into a CommandRefused. */
 export async function readFolder<T>(path: string, read: () => Promise<T>): Promise<T> {
@@ -152,7 +152,7 @@ async function connectApiServer(options: ClusterOptions, reading: KindsToRead): 
   try {
     const { installation, settings } = await locateInstallation(client, options)
     const { namespace, speakerLabels, healthPort, lbClass } = settings
-    const kinds = [...KINDS_OF_ALL, ...also]
+    const kinds = [...COMMON_KINDS, ...also]
     const optional = [...OPTIONAL_KINDS, ...mayMiss]
     const [{ facts, unread }, lease] = await Promise.all([
       readApi({ client, kinds, namespace, speakerSelector: speakerLabels, backsUpServices: backsUpServices(installation) }),

@@ -8,8 +8,8 @@ import { CommandRefused, systemClock } from '@clarion/program'
 import { reachByForward } from './ask-speakers.ts'
 import {
   type ClusterConnection,
+  COMMON_KINDS,
   connectClient,
-  KINDS_OF_ALL,
   locateInFolder,
   reachFolderSpeakers,
   readFolder,
@@ -71,7 +71,7 @@ async function followApiServer(options: ClusterOptions, onChange: OnChange): Pro
     const leader = await followLease(client, settings, systemClock, () => onChange({ kind: 'health' }))
     resources.push(leader)
     if (leader.away !== undefined) throw new CommandRefused(leader.away)
-    const kinds = [...KINDS_OF_ALL, ...BGP_KINDS, 'ConfigurationState' as const]
+    const kinds = [...COMMON_KINDS, ...BGP_KINDS, 'ConfigurationState' as const]
     const watchOptions = { client, kinds, namespace, speakerSelector, backsUpServices: backsUpServices(installation) }
     const watch = await followApi(watchOptions, onChange)
     resources.push(watch)

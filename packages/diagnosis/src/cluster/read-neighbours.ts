@@ -42,7 +42,7 @@ export interface Neighbours {
   /** The taints by node. Nodes are read only if one has no speaker, or kube-router runs. */
   readonly taints: ReadonlyMap<string, readonly Taint[]>
   /** The routers in kube-router's annotations of Nodes. */
-  readonly annotatedRouters: readonly Rival[]
+  readonly annotatedRouters: readonly CniRouter[]
 }
 
 export interface Cilium {
@@ -87,7 +87,7 @@ export async function readNeighbours(client: ApiClient, facts: ClusterFacts): Pr
  * Lists the routers in kube-router's annotations of a Node. PEERS_ANNOTATION wins over the former one. It is YAML that also holds
  * passwords, so only the addresses are taken from it.
  */
-function listAnnotatedRouters(annotations: Readonly<Record<string, string>>): readonly Rival[] {
+function listAnnotatedRouters(annotations: Readonly<Record<string, string>>): readonly CniRouter[] {
   const peers = annotations[PEERS_ANNOTATION]
   if (peers !== undefined)
     return Array.from(peers.matchAll(REMOTE_IP), ([, address = '']) => ({ setting: `annotation ${PEERS_ANNOTATION}`, address }))
@@ -122,12 +122,12 @@ async function listCiliumNames(client: ApiClient, plural: string): Promise<reado
 }
 
 /** A router with which the CNI peers, and the CNI's setting that names it. */
-export interface Rival {
+export interface CniRouter {
   readonly setting: string
   readonly address: string
 }
 
-export async function readCalicoRouters(client: ApiClient): Promise<Reading<readonly Rival[]>> {
+export async function readCalicoRouters(client: ApiClient): Promise<Reading<readonly CniRouter[]>> {
   for (const group of CALICO_GROUPS) {
     const routers = await readCalicoGroup(client, group)
     if (isUnread(routers) || routers.length > 0) return routers
@@ -135,7 +135,7 @@ export async function readCalicoRouters(client: ApiClient): Promise<Reading<read
   return []
 }
 
-async function readCalicoGroup(client: ApiClient, group: string): Promise<Reading<readonly Rival[]>> {
+async function readCalicoGroup(client: ApiClient, group: string): Promise<Reading<readonly CniRouter[]>> {
   // Discovery comes first, because every account may use it. A forbidden list would not tell whether Calico is installed.
   const answer = await client.request({ method: 'GET', path: group })
   if (!answer.ok) return answer.status === 404 ? [] : { failure: answer.message }

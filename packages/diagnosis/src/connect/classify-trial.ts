@@ -5,7 +5,15 @@
 import { cidrContains, familyOf } from '@clarion/inet'
 import { countOf } from '@clarion/ui'
 import { nameFamily } from './families.ts'
-import { describeShare, findCause, findNeighbour, isOutsideSubnets, OUTSIDE_SUBNETS, PLACES, whyUnusable } from './find-cause.ts'
+import {
+  describeShare,
+  findCause,
+  findOwnIpInSubnet,
+  isOutsideSubnets,
+  OUTSIDE_SUBNETS,
+  PLACES,
+  whyUnusable,
+} from './find-cause.ts'
 import { REPLIES } from './read-reply.ts'
 import {
   type Attempt,
@@ -269,7 +277,8 @@ function whyCannotLocate(
     return retryOnClient('this machine has no address of its IP family')
   if (vantage !== 'outside' && service.onlyLocalEndpoints)
     return retryOnClient('with externalTrafficPolicy: Local, some proxies drop connections from inside the cluster')
-  const isOnOtherLan = trial.inSubnet === true && !findNeighbour(own, address) && findNeighbour(own, node.ip) !== undefined
+  const isOnOtherLan =
+    trial.inSubnet === true && !findOwnIpInSubnet(own, address) && findOwnIpInSubnet(own, node.ip) !== undefined
   return isOnOtherLan && atNodePort?.result !== 'refused'
     ? retryOnClient('the IP is on another network of the nodes than this machine')
     : null
@@ -278,7 +287,7 @@ function whyCannotLocate(
 /** Names a setting that may block this machine on purpose. */
 function findFilter({ own, address, ports }: Trial, failure: Failure): string | null {
   const { sourceRanges } = failure
-  const source = findNeighbour(own, address)
+  const source = findOwnIpInSubnet(own, address)
   const isAllowed =
     ports.some(isOpen) || sourceRanges.some((range) => range.length === 0 || (source && cidrContains(range, source)))
   if (sourceRanges.length > 0 && !isAllowed) return 'spec.loadBalancerSourceRanges may block this machine'

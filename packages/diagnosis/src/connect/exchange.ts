@@ -10,13 +10,21 @@ import { familyOf, type Ip } from '@clarion/inet'
 import { VERSION } from '@clarion/program'
 import { DIAL_WITHIN_MS, type DialResult, dial, sendDatagram } from '../cluster/dial.ts'
 import type { ServicePort } from '../cluster/service-objects.ts'
-import { DNS_QUERY, type Heard, type Reply, type Request, readDnsReply, readTcpReply, TELLING_BYTES } from './read-reply.ts'
+import {
+  DNS_QUERY,
+  type ParsedReply,
+  PROTOCOL_PREFIX_BYTES,
+  type Reply,
+  type Request,
+  readDnsReply,
+  readTcpReply,
+} from './read-reply.ts'
 
 const REPLY_WITHIN_MS = 3_500
 /** An HTTP request is padded to fill a packet of the usual MTU, so that a path which drops full packets fails the test. */
 const PADDING_BYTES = 1_500
 
-export interface Exchanged extends Partial<Heard> {
+export interface ExchangeResult extends Partial<ParsedReply> {
   readonly result: DialResult
 }
 
@@ -30,17 +38,17 @@ const REQUEST_BY_PORT: Readonly<Record<number, Request>> = { 53: 'dns', 80: 'htt
 
 /** `helm create` gives this name to the port of every chart, so it says nothing about the protocol. */
 const HELM_DEFAULT_PORT_NAME = 'http'
-const GUARDED_PORTS = [22, 25, 465, 587, 2222, 3306, 5900, 5901]
+const BANNING_PORTS = [22, 25, 465, 587, 2222, 3306, 5900, 5901]
 
 /** Whether the port seems to be SSH, mail, MySQL or VNC. Those servers often ban a client that connects without logging in. */
-export const isGuarded = ({ port, name }: Pick<ServicePort, 'port' | 'name'>): boolean =>
-  GUARDED_PORTS.includes(port) || /ssh|smtp|mysql|vnc/.test(name)
+export const mayBanClients = ({ port, name }: Pick<ServicePort, 'port' | 'name'>): boolean =>
+  BANNING_PORTS.includes(port) || /ssh|smtp|mysql|vnc/.test(name)
 
 const findByName = (name: string): Request | undefined =>
   REQUEST_BY_NAME.find(([pattern]) => pattern.test(name.toLowerCase()))?.[1]
 
 function inferRequest(name: string, port: number): Request | undefined {
-  if (isGuarded({ name, port })) return undefined
+  if (mayBanClients({ name, port })) return undefined
   return name === HELM_DEFAULT_PORT_NAME ? REQUEST_BY_PORT[port] : (findByName(name) ?? REQUEST_BY_PORT[port])
 }
 
@@ -54,8 +62,8 @@ export function chooseRequest({ protocol, appProtocol, name, port }: Omit<Servic
 }
 
 /** Tests one connection. `number` is the port to dial: that of the Service, or its node port. */
-export async function exchange(host: Ip, number: number, port: ServicePort, withinMs = REPLY_WITHIN_MS): Promise<Exchanged> {
-  let outcome: Heard | undefined
+export async function exchange(host: Ip, number: number, port: ServicePort, withinMs = REPLY_WITHIN_MS): Promise<ExchangeResult> {
+  let outcome: ParsedReply | undefined
   if (port.protocol === 'UDP') {
     const result = await sendDatagram(host, number, DNS_QUERY, withinMs, (reply) => {
       outcome = readDnsReply(reply)
@@ -99,7 +107,7 @@ async function awaitReply(socket: Socket, bytes: Uint8Array | undefined, withinM
     const end = (otherwise: Reply) => resolve(received.length > 0 ? received : otherwise)
     socket.on('data', (piece: Buffer) => {
       received = Buffer.concat([received, piece])
-      if (bytes === undefined || received.length >= TELLING_BYTES) resolve(received)
+      if (bytes === undefined || received.length >= PROTOCOL_PREFIX_BYTES) resolve(received)
     })
     socket.on('close', () => end('hung up')).setTimeout(withinMs, () => setImmediate(end, 'silent'))
     if (bytes === undefined) socket.end()

@@ -3,12 +3,12 @@
  * the IPv6 pool, so a failure beside a working IP counts only if there is a sign of a route.
  */
 import { familyOf, type Ip } from '@clarion/inet'
-import { findNeighbour } from './find-cause.ts'
+import { findOwnIpInSubnet } from './find-cause.ts'
 import { isAccepted, isOpen, lacksReply, type Trial } from './trial.ts'
 
 /** Whether this machine should reach the IP: a port answered, the IP is in its subnet, or it reaches the node by that family. */
 function hasSignOfRoute({ address, ports, own, node, reachesNode, inSubnet }: Trial): boolean {
-  if (ports.some(isOpen) || findNeighbour(own, address) !== undefined) return true
+  if (ports.some(isOpen) || findOwnIpInSubnet(own, address) !== undefined) return true
   const reachesByFamily = reachesNode && node !== undefined && familyOf(node.ip) === familyOf(address)
   return reachesByFamily && (inSubnet === true || familyOf(address) === 'ipv4')
 }

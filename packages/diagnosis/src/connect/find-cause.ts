@@ -25,7 +25,7 @@ export interface Cause {
 }
 
 /** Returns this machine's address in the subnet of `ip`. */
-export const findNeighbour = (own: Trial['own'], ip: Ip | undefined): Ip | undefined =>
+export const findOwnIpInSubnet = (own: Trial['own'], ip: Ip | undefined): Ip | undefined =>
   ip && own.find(({ subnet }) => cidrContains(subnet, ip))?.ip
 
 export function findCause(trial: Trial, failure: Failure): Cause {
@@ -43,7 +43,7 @@ export function findCause(trial: Trial, failure: Failure): Cause {
   const needsRoute = isOutside || result === 'unreachable'
   if (needsRoute && isSilent && isOutsideSubnets(trial))
     return { place: 'Way', because: OUTSIDE_SUBNETS, remedy: adviseOnPool(trial) }
-  if (isOutside && isSilent && trial.isRouted && findNeighbour(trial.own, trial.address) !== undefined)
+  if (isOutside && isSilent && trial.isRouted && findOwnIpInSubnet(trial.own, trial.address) !== undefined)
     return { place: 'Way', because: ROUTED_ON_LINK, remedy: ADD_LAYER2 }
   if (comparison !== undefined) {
     const { failing, serving, firstAid } = comparison
@@ -103,7 +103,7 @@ export function whyUnusable({ own, address, ports }: Trial, { atNodePort }: Fail
 export function isOutsideSubnets({ isRouted, inSubnet, own, node, address }: Trial): boolean {
   const isInOwnSubnet = own.some(({ ip, subnet }) => ip !== address && cidrContains(subnet, address))
   if (isRouted || isInOwnSubnet) return false
-  return inSubnet === undefined ? findNeighbour(own, node?.ip) !== undefined : !inSubnet
+  return inSubnet === undefined ? findOwnIpInSubnet(own, node?.ip) !== undefined : !inSubnet
 }
 
 const adviseOnPool = ({ node, address }: Trial): string =>
@@ -118,7 +118,7 @@ function adviseOnNetworkPath(trial: Trial, failure: Failure): string {
   const probe = familyOf(address) === 'ipv4' ? `arping -c 3 ${address}` : `ndisc6 -m ${address} INTERFACE`
   if (isOpen(failure) || failure.result === 'refused') return `on the nodes’ LAN, check that only ${node?.name} answers: ${probe}`
   const capture = `connect again while ${node?.name} runs: tcpdump -eni any host ${address}. ${READ_RESULT}`
-  const mayBeUnusable = /\.(0|255)$/.test(address) && findNeighbour(trial.own, address) === undefined
+  const mayBeUnusable = /\.(0|255)$/.test(address) && findOwnIpInSubnet(trial.own, address) === undefined
   return mayBeUnusable ? `if it is the first or last IP of the nodes’ subnet, ${AVOID_IP}. Otherwise ${capture}` : capture
 }
 

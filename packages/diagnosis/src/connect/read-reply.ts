@@ -10,7 +10,7 @@ export type Request = 'http' | 'tls' | 'dns' | 'none'
 export const REPLIES = ['plain HTTP', 'wrong protocol', 'silent', 'hung up', 'unknown', 'acknowledged', 'replied'] as const
 export type Reply = (typeof REPLIES)[number]
 
-export interface Heard {
+export interface ParsedReply {
   readonly reply: Reply
   /** The DNS response code. No code counts as a failure, because an authoritative server rightly refuses the query. */
   readonly dnsCode?: string
@@ -22,7 +22,7 @@ export const DNS_QUERY = Buffer.concat([
   Buffer.from('\x09localhost\0\0\x01\0\x01'),
 ])
 /** This many bytes of a reply are enough to tell the protocols apart. */
-export const TELLING_BYTES = 6
+export const PROTOCOL_PREFIX_BYTES = 6
 
 const DNS_CODES = ['NOERROR', 'FORMERR', 'SERVFAIL', 'NXDOMAIN', 'NOTIMP', 'REFUSED'] // RFC 1035 §4.1.1
 // These two patterns match the first bytes of a reply, in hexadecimal.
@@ -31,18 +31,18 @@ const HTTP2_FRAME = /^00....0[47]/ // SETTINGS or GOAWAY, as a gRPC server sends
 /** Go's server, and so most ingress controllers, say in plain text that they expected TLS. */
 const EXPECTS_TLS = 'HTTP request to an HTTPS server'
 
-export function readTcpReply(request: Request, bytes: Buffer): Heard {
+export function readTcpReply(request: Request, bytes: Buffer): ParsedReply {
   if (request === 'none') return { reply: 'replied' }
   // Over TCP, two bytes with the length precede a DNS message.
   if (request === 'dns') return readDnsReply(bytes.subarray(2))
-  const start = bytes.toString('hex', 0, TELLING_BYTES)
+  const start = bytes.toString('hex', 0, PROTOCOL_PREFIX_BYTES)
   const isHttp = bytes.toString('latin1', 0, 5) === 'HTTP/' || HTTP2_FRAME.test(start)
   if (request === 'tls' && isHttp) return { reply: 'plain HTTP' }
   const matchesRequest = request === 'tls' ? TLS_RECORD.test(start) : isHttp && !bytes.includes(EXPECTS_TLS)
   return { reply: matchesRequest ? 'replied' : 'wrong protocol' }
 }
 
-export function readDnsReply(bytes: Buffer): Heard {
+export function readDnsReply(bytes: Buffer): ParsedReply {
   // A response has the ID of our query, and the QR bit set.
   const isResponse = bytes.length >= 4 && bytes.readUInt16BE() === DNS_QUERY.readUInt16BE() && bytes.readUInt8(2) >= 0x80
   if (!isResponse) return { reply: 'wrong protocol' }

@@ -3,7 +3,7 @@
  * connection, so a single one says little about a Service with pods on several nodes.
  */
 import { setTimeout as delay } from 'node:timers/promises'
-import type { Exchanged } from './exchange.ts'
+import type { ExchangeResult } from './exchange.ts'
 import { REPLIES } from './read-reply.ts'
 import type { Share } from './trial.ts'
 import { isAccepted } from './trial.ts'
@@ -34,10 +34,10 @@ export const stagger = <T, R>(
  * Connects until there are `times` results, including those in `before`. If successes are followed only by failures, it makes a
  * few more connections, to tell a rate limit from bad luck.
  */
-export async function dialOften(
-  dialOnce: () => Promise<Exchanged>,
+export async function dialRepeatedly(
+  dialOnce: () => Promise<ExchangeResult>,
   times: number,
-  before: readonly Exchanged[] = [],
+  before: readonly ExchangeResult[] = [],
 ): Promise<Share> {
   const repeat = (length: number) => stagger(Array.from({ length }), dialOnce)
   const attempts = [...before, ...(await repeat(Math.min(times, MAX_DIALS) - before.length))]
@@ -55,7 +55,7 @@ export async function dialOften(
 }
 
 /** Counts the failures if they all follow the successes, and there are both. */
-function countTrailingFailures(attempts: readonly Exchanged[]): number {
+function countTrailingFailures(attempts: readonly ExchangeResult[]): number {
   const accepted = attempts.filter(isAccepted).length
   return accepted > 0 && attempts.slice(0, accepted).every(isAccepted) ? attempts.length - accepted : 0
 }

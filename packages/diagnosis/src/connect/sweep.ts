@@ -83,7 +83,7 @@ function chooseControls(
 ): readonly ServiceView[] {
   const hasWorked = (service: ServiceView): boolean => {
     const outcome = outcomes.get(service)
-    return outcome !== undefined && isTried(outcome) && outcome.ports.every(isOpen) && !outcome.hasOnlyGuardedPorts
+    return outcome !== undefined && isTried(outcome) && outcome.ports.every(isOpen) && !outcome.allPortsMayBan
   }
   const working = sample.filter(hasWorked)
   const flawless = working.filter((service) => !hasFailed(outcomes.get(service)))

@@ -17,7 +17,7 @@ export interface Trial {
   /** These ports got no connection, because their servers may ban clients. */
   readonly sparedPorts?: readonly ServicePort[]
   /** All tried ports belong to servers that may ban clients, so sweep.ts must not use the Service for control connections. */
-  readonly hasOnlyGuardedPorts?: boolean
+  readonly allPortsMayBan?: boolean
   /** The addresses of this machine. */
   readonly own: readonly OwnAddress[]
   readonly vantage: Vantage

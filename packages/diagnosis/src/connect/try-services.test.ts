@@ -9,10 +9,10 @@ import { endpointsYaml, nodeYaml, serviceYaml, testCluster } from '../cluster/te
 import type { Evidence, Sample } from '../evidence/evidence.ts'
 import type { OwnerReport } from '../reports/owners.ts'
 import { evaluateInstallation, listAttempts } from '../verdict.ts'
-import type { Exchanged } from './exchange.ts'
+import type { ExchangeResult } from './exchange.ts'
 import { tryServices } from './try-services.ts'
 
-const ENDS: Readonly<Record<string, Exchanged>> = {
+const ENDS: Readonly<Record<string, ExchangeResult>> = {
   '+': { result: 'accepted', reply: 'replied' },
   s: { result: 'accepted', reply: 'silent' },
   h: { result: 'accepted', reply: 'hung up' },
@@ -31,7 +31,7 @@ async function examine(ends: string, { port = {}, spec = {}, isLocal = false, ow
   const cluster = await testCluster(nodeYaml('n1') + web + endpointsYaml('web', 'n1', 'n2', 'n3'), { client })
   let dials = 0
   const network = {
-    exchange: async () => ENDS[ends.charAt(Math.min(dials++, ends.length - 1))] as Exchanged,
+    exchange: async () => ENDS[ends.charAt(Math.min(dials++, ends.length - 1))] as ExchangeResult,
     reachNode: async () => true,
   }
   const owners = [{ address: '192.0.2.128', node: owner } as OwnerReport]
@@ -81,7 +81,7 @@ test.each([[[22]], [[22, 80]]])('of the ports %j, SSH gets one connection in the
   // The last Service fails, so it is tried again beside a control.
   const exchange = async (ip: string, port: number) => {
     if (port === 22) visited.push(ip)
-    return ENDS[ip === ips.at(-1) ? '-' : '+'] as Exchanged
+    return ENDS[ip === ips.at(-1) ? '-' : '+'] as ExchangeResult
   }
   const views = [...cluster.facts.services.values()]
   const knowledge = { states: [], owners: [], sample: views.slice(0, 16).map(({ key }) => key) }

@@ -11,9 +11,9 @@ import { indexAnswering, nameSome } from '../cluster/speaker-answers.ts'
 import type { Site } from '../prediction/site.ts'
 import type { OwnerReport } from '../reports/owners.ts'
 import { compareNodes } from './compare-nodes.ts'
-import { chooseRequest, type Exchanged, exchange, isGuarded } from './exchange.ts'
+import { chooseRequest, type ExchangeResult, exchange, mayBanClients } from './exchange.ts'
 import { joinFamilies } from './families.ts'
-import { countNeededDials, dialOften, stagger } from './shares.ts'
+import { countNeededDials, dialRepeatedly, stagger } from './shares.ts'
 import { type Depth, type OnProgress, SAMPLE_SIZE, sweepServices } from './sweep.ts'
 import { type Failure, isAccepted, isErratic, isTried, type Share, type Trial, type Untried } from './trial.ts'
 import { findNode, findVantage, type NodeAddress, reachNode } from './vantage.ts'
@@ -68,11 +68,11 @@ export async function tryServices(
     // A node port that misses a broken pod would put the blame on the network, so it gets twice the connections.
     const tryNodePort = (at: NodeAddress | undefined) =>
       at && nodePort && familyOf(at.ip) === familyOf(address)
-        ? dialOften(() => network.exchange(at.ip, nodePort, port), isGuarded(port) ? 1 : 2 * dials)
+        ? dialRepeatedly(() => network.exchange(at.ip, nodePort, port), mayBanClients(port) ? 1 : 2 * dials)
         : undefined
     const ownerResult = tryNodePort(node)
     const tryNode = (name: string) => (name === node?.name ? ownerResult : tryNodePort(findNode(name, address, facts)))
-    const mayCompare = depth === 'each node' && vantage === 'outside' && !isGuarded(port)
+    const mayCompare = depth === 'each node' && vantage === 'outside' && !mayBanClients(port)
     const [atNodePort, comparison, lacksPort, policy] = await Promise.all([
       ownerResult,
       site && mayCompare ? compareNodes(site, service, tryNode) : undefined,
@@ -99,7 +99,7 @@ export async function tryServices(
     const wanted = spec.ports.filter(({ port }) => only === undefined || port === only)
     const testable = wanted.filter(chooseRequest)
     if (testable.length === 0) return leaveOut(wanted.length === 0 ? `it has no port ${only}` : 'only TCP and DNS can be tested')
-    const sparedPorts = depth === 'each node' && sample.includes(service.key) ? [] : testable.filter(isGuarded)
+    const sparedPorts = depth === 'each node' && sample.includes(service.key) ? [] : testable.filter(mayBanClients)
     const ports = testable.filter((port) => !sparedPorts.includes(port))
     if (ports.length === 0) return { ...leaveOut('its server may ban clients that do not log in'), sparedPorts }
     const owner = owners.find((candidate) => candidate.address === address && candidate.node !== null)
@@ -124,7 +124,7 @@ export async function tryServices(
       ports: tried.map(({ port: { port, protocol }, ...share }) => ({ port, protocol, ...share })),
       untriedPorts: testable.length - tried.length,
       sparedPorts,
-      hasOnlyGuardedPorts: ports.every(isGuarded),
+      allPortsMayBan: ports.every(mayBanClients),
       own,
       vantage,
       node,
@@ -147,17 +147,17 @@ const ratePort = (port: ServicePort): number =>
  * servers may ban clients get no more.
  */
 async function tryPorts(
-  dialOnce: (port: ServicePort) => Promise<Exchanged>,
+  dialOnce: (port: ServicePort) => Promise<ExchangeResult>,
   ports: readonly ServicePort[],
   dials: number,
 ): Promise<readonly TriedPort[]> {
   const firstAttempts = await stagger(ports, async (port) => ({ port, ...(await dialOnce(port)) }))
-  const repeatable = firstAttempts.filter(({ port }) => !isGuarded(port))
+  const repeatable = firstAttempts.filter(({ port }) => !mayBanClients(port))
   const chosen = [repeatable.find(isAccepted), repeatable.find((attempt) => !isAccepted(attempt))]
   return Promise.all(
     firstAttempts.map(async (attempt) => ({
       port: attempt.port,
-      ...(await dialOften(() => dialOnce(attempt.port), chosen.includes(attempt) ? dials : 1, [attempt])),
+      ...(await dialRepeatedly(() => dialOnce(attempt.port), chosen.includes(attempt) ? dials : 1, [attempt])),
     })),
   )
 }

@@ -35,7 +35,10 @@ export function findDeadNodes({ connection, speakers }: ClusterSurvey, lifeless:
 }
 
 /** Lists the Services that may have a ready endpoint on a dead node. That includes endpoints without a nodeName. */
-export function listExposed({ connection, services }: ClusterSurvey, dead: ReadonlySet<string>): readonly ServiceView[] {
+export function listServicesOnDeadNodes(
+  { connection, services }: ClusterSurvey,
+  dead: ReadonlySet<string>,
+): readonly ServiceView[] {
   if (dead.size === 0) return []
   return [...services.announced, ...services.unanswered].filter(({ key }) => {
     const slices = connection.facts.endpoints.get(key) ?? []

@@ -15,7 +15,7 @@ import type { Decided } from '../cluster/decide.ts'
 import { confirmLease } from '../cluster/follow-lease.ts'
 import type { Installation } from '../cluster/installation.ts'
 import { type FrrConfiguration, readFrrConfigurations } from '../cluster/read-frr-configurations.ts'
-import { type Neighbours, type Rival, readCalicoRouters, readNeighbours } from '../cluster/read-neighbours.ts'
+import { type CniRouter, type Neighbours, readCalicoRouters, readNeighbours } from '../cluster/read-neighbours.ts'
 import { ifRead, isUnread, type NotRead, type Reading } from '../cluster/reading.ts'
 import { readWorkloads, type Workloads } from '../cluster/service-objects.ts'
 import type { SpeakerStates } from '../cluster/speaker-answers.ts'
@@ -26,8 +26,8 @@ import { tryServices } from '../connect/try-services.ts'
 import { assumeBackends, type Backends, fetchBackends } from '../prediction/read-backends.ts'
 import { describeSite } from '../prediction/site.ts'
 import { isInScope } from '../reports/owners.ts'
-import { listHeldNodes } from '../reports/peers.ts'
-import { findDeadNodes, findLifeless, listExposed } from './dead-nodes.ts'
+import { listNodesWithForeignSession } from '../reports/peers.ts'
+import { findDeadNodes, findLifeless, listServicesOnDeadNodes } from './dead-nodes.ts'
 import type { Machine } from './machine.ts'
 import { type ClusterSurvey, hasNoLeader, listLost, surveyOnce } from './survey.ts'
 
@@ -53,7 +53,7 @@ export interface Inspection extends SpeakerStates {
   /** The workloads of the Services without a ready pod. */
   readonly workloads: Workloads
   readonly neighbours: Reading<Neighbours>
-  readonly calicoRouters: Reading<readonly Rival[]>
+  readonly calicoRouters: Reading<readonly CniRouter[]>
   /** The objects of frr-k8s. They are read only while a speaker reports that another program has its BGP session. */
   readonly frrConfigurations: Reading<readonly FrrConfiguration[]>
   readonly markingRole: Reading<{ readonly exists: boolean }>
@@ -126,12 +126,12 @@ export async function inspectCluster(survey: ClusterSurvey, answers: SpeakerStat
     client ? askControllers(connection) : IN_FOLDER,
     client ? readNeighbours(client, facts) : IN_FOLDER,
     client && facts.config.bgp?.peers.length ? readCalicoRouters(client) : [],
-    client && listHeldNodes(speakers.sessions).length > 0 ? readFrrConfigurations(client) : [],
+    client && listNodesWithForeignSession(speakers.sessions).length > 0 ? readFrrConfigurations(client) : [],
     client ? readMarkingRole(client) : IN_FOLDER,
     readWorkloads(services.idle, client),
     findLifeless(facts, listLost(speakers.nodes)),
   ])
-  const exposed = listExposed(survey, findDeadNodes(survey, lifeless))
+  const exposed = listServicesOnDeadNodes(survey, findDeadNodes(survey, lifeless))
   const backends = client && exposed.length > 0 ? await fetchBackends(connection, client, exposed) : UNASKED
   return {
     ...answers,

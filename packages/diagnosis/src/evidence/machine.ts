@@ -5,7 +5,7 @@ import { announce, interfacesOn, type SpeakerPodView, type SpeakerState, type Ta
 import { type Cidr, familyOf, type Ip } from '@clarion/inet'
 import { type LinkFault, netlinkFault, packetSocketFault } from '@clarion/link/net'
 import { type CountingLinks, isInSubnet } from '@clarion/link/rules'
-import { reachHere } from '../cluster/ask-speakers.ts'
+import { reachLocalSpeaker } from '../cluster/ask-speakers.ts'
 import type { ClusterConnection } from '../cluster/connection.ts'
 import { decideCluster, rank, toAnnounceFacts } from '../cluster/decide.ts'
 import { type DialResult, dial, listOwnAddresses, sendDatagram } from '../cluster/dial.ts'
@@ -64,7 +64,7 @@ export interface Machine {
 export const ON_A_NODE = 'Run clarion doctor on a node to check this'
 
 export const askLocalSpeaker = async ({ settings }: ClusterConnection): Promise<SpeakerStates> =>
-  readStates(process.platform === 'linux' ? await reachHere(settings.healthPort).ask('/state') : [])
+  readStates(process.platform === 'linux' ? await reachLocalSpeaker(settings.healthPort).ask('/state') : [])
 
 export async function probeMachine(
   survey: ClusterSurvey,

@@ -56,7 +56,7 @@ export function countReadyPods(
  * Rewords the refusal (`no`) of the layer 2 or BGP part of an explanation, so that it names the object at fault, as `doctor`
  * does.
  */
-export async function nameCulprit<Part extends { readonly no: Reason | null }>(
+export async function refineRefusal<Part extends { readonly no: Reason | null }>(
   part: Part,
   service: ServiceView,
   connection: ClusterConnection,

@@ -11,7 +11,7 @@ import { classifyTrial } from '../connect/classify-trial.ts'
 import { tryServices } from '../connect/try-services.ts'
 import type { AnnouncementPart, DecisionPart, Explanation } from '../reports/explanation.ts'
 import { evaluateService, withConnection } from '../verdict.ts'
-import { describeService, nameCulprit } from './describe-service.ts'
+import { describeService, refineRefusal } from './describe-service.ts'
 import { KIND, listHolders, parseSubject } from './find-subject.ts'
 
 /** `words` are the arguments of `explain`. `forbidden` is the cluster-wide list that the API server has refused. */
@@ -45,7 +45,7 @@ export async function explainInNamespace(
     claims: [],
     rests: [],
     decision: readDecision(view),
-    announcement: await nameCulprit(readAnnouncement(view, at), view, connection, undefined),
+    announcement: await refineRefusal(readAnnouncement(view, at), view, connection, undefined),
     bgp: sentTo && { sentTo, no: null, warning: null, advertisements: [], routes: [] },
     notes: [limitNote, ...(view.unknownAnnotations ?? []), ...(view.hints ?? [])],
   }

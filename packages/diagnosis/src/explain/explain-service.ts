@@ -2,9 +2,9 @@
 import { applyHealth, type ClaimView, describeHealth, type NodeHealth, type ServiceKey, type ServiceView } from '@clarion/core'
 import { didYouMean } from '@clarion/kinds'
 import { CommandRefused } from '@clarion/program'
-import { whyNotYet } from '../checks/cluster/services.ts'
+import { whyNotYetAssigned } from '../checks/cluster/services.ts'
 import { type Finding, isProblem } from '../checks/finding.ts'
-import { type Found, joinAlike, runChecks } from '../checks/run-checks.ts'
+import { type Found, mergeIntoLines, runChecks } from '../checks/run-checks.ts'
 import { CHECKS } from '../checks/table.ts'
 import type { ClusterConnection } from '../cluster/connection.ts'
 import { type Decided, decideCluster } from '../cluster/decide.ts'
@@ -22,7 +22,7 @@ import { listHealthNotes } from '../reports/owners.ts'
 import { lacksSpeaker, RUN_SPEAKER } from '../reports/unannounced.ts'
 import { describeFault, evaluateService, listAttempts, withConnection } from '../verdict.ts'
 import { timeText } from '../words/times.ts'
-import { describeService, nameCulprit } from './describe-service.ts'
+import { describeService, refineRefusal } from './describe-service.ts'
 import type { Target } from './target.ts'
 
 export interface ExplainOptions {
@@ -60,9 +60,9 @@ export async function explainService(
   const findings = runChecks({ ...evidence, focus: { view, decided } })
   const { health } = evidence
   const candidates = reported.candidates.map((candidate) => showHealth(candidate, health.get(candidate.node)))
-  const layer2 = await nameCulprit({ ...reported, candidates }, view, connection, decided.config)
+  const layer2 = await refineRefusal({ ...reported, candidates }, view, connection, decided.config)
   const routes = bgpPart(view, connection, decided, health)
-  const bgp = routes && (await nameCulprit(routes, view, connection, decided.config))
+  const bgp = routes && (await refineRefusal(routes, view, connection, decided.config))
   // The lack of an L2Advertisement is no fault if BGP or another program announces the Service.
   const isLeftToBgp = bgp?.no === null && layer2.no?.why === 'NoMatchingAdvertisement'
   const isDelegated = layer2.no?.why === 'NoMatchingAdvertisement' && hasOtherAnnouncer(connection)
@@ -90,7 +90,7 @@ export async function explainService(
     notes: [
       ...notes.map(({ message, remedy }) => (remedy === null ? message : `${message}. Fix: ${remedy}`)),
       ...listHealthNotes([...health].filter(([node]) => mayGetTraffic.has(node))),
-      ...(assignment.decision === 'Granted' && cause === undefined ? [whyNotYet(connection)] : []),
+      ...(assignment.decision === 'Granted' && cause === undefined ? [whyNotYetAssigned(connection)] : []),
     ],
   }
   const explanation = { verdict: evaluateService(parts, cause, writeNotes(problems)[0]?.message), ...parts }
@@ -133,7 +133,7 @@ const writeNotes = (relevantFindings: readonly Found[]): readonly Pick<Finding, 
   [...Map.groupBy(relevantFindings, ({ kind }) => kind).values()].flatMap<Pick<Finding, 'message' | 'remedy'>>((alike) =>
     alike[0]?.is === 'service'
       ? alike.map((finding) => ({ message: describeFault(finding), remedy: finding.remedy }))
-      : joinAlike(alike),
+      : mergeIntoLines(alike),
   )
 
 /** Words the error for a Service that is not found. Its name may be misspelt, or its manifest may be unreadable. */

@@ -9,7 +9,7 @@
 import { type Clock, systemClock } from '@clarion/program'
 import type { ClusterConnection } from '../cluster/connection.ts'
 import { HANDOVER_MS } from '../cluster/weigh-testimonies.ts'
-import { FollowedSpeaker, type Following, MIN_SKEW_MS } from './followed-speaker.ts'
+import { FollowedSpeaker, type FollowerDeps, MIN_SKEW_MS } from './followed-speaker.ts'
 import { MoveLog } from './move-log.ts'
 import type { SpeakersReport } from './report.ts'
 import { reportSpeakers } from './report-speakers.ts'
@@ -47,7 +47,7 @@ export function followSpeakers(connection: ClusterConnection, options: FeedOptio
   let cancelSync = (): void => {}
   let changedAt = 0
 
-  const following: Following = {
+  const following: FollowerDeps = {
     clock,
     wallNow,
     pauseMs: () => Math.max(MIN_PAUSE_MS, followed.size * PAUSE_PER_SPEAKER_MS),

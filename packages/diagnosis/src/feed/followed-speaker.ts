@@ -17,7 +17,7 @@ export const MIN_SKEW_MS = 1_000
 const SKEW_LASTS_MS = 30_000
 
 /** The clocks and callbacks that all followed speakers share. */
-export interface Following {
+export interface FollowerDeps {
   readonly clock: Clock
   readonly wallNow: () => number
   /** The time between two requests to one speaker. */
@@ -37,7 +37,7 @@ export class FollowedSpeaker {
   isForbidden = false
   heardAt: number | undefined
   readonly #port: SpeakerPort
-  readonly #following: Following
+  readonly #following: FollowerDeps
   #request = new AbortController()
   #cancelTimer = (): void => {}
   #isClosed = false
@@ -45,7 +45,7 @@ export class FollowedSpeaker {
   /** The last answer to `/state`, as long as the speaker is polled. */
   #lastPolledState: string | undefined
 
-  constructor(port: SpeakerPort, following: Following, startInMs: number) {
+  constructor(port: SpeakerPort, following: FollowerDeps, startInMs: number) {
     this.from = port.from
     this.#port = port
     this.#following = following

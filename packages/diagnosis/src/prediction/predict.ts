@@ -14,7 +14,7 @@ import { isUnread } from '../cluster/reading.ts'
 import { type Entrance, findEntrances } from './entrances.ts'
 import { findMarkingObstacle } from './marking.ts'
 import { isWorse, type NodeFailure, type Outage } from './outage.ts'
-import { chooseEndpoints, type Endpoint, fetchBackends, KUBERNETES } from './read-backends.ts'
+import { chooseEndpoints, ENDPOINT_SLICE_CONTROLLER, type Endpoint, fetchBackends } from './read-backends.ts'
 import { describeSite, type Site, stopsControlPlane } from './site.ts'
 
 /** How long the controller needs to mark the pods of a dead node NotReady. bench/results/deaths.md has the measurements. */
@@ -116,7 +116,7 @@ export function predictLostPods(site: Site, service: ServiceView, serviceFix?: s
     const share = losesAllPods ? 1 : entryNodes.reduce((sum, entryNode) => sum + failingShareAt(entryNode), 0) / entryNodes.length
     if (share === 0) return undefined
     if (service.key === API_SERVER_SERVICE) return predictApiServerLoss(share, losesAllPods || stopsControlPlane(site, node))
-    const unmanaged = lost.find(({ manager }) => manager !== KUBERNETES)
+    const unmanaged = lost.find(({ manager }) => manager !== ENDPOINT_SLICE_CONTROLLER)
     if (unmanaged !== undefined) return predictUnmanagedEndpointLoss(unmanaged, losesAllPods, share, serviceFix)
     return losesAllPods
       ? predictTotalPodLoss(site, service, node, lost)

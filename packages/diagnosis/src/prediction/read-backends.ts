@@ -35,7 +35,7 @@ const service = z.object({
 })
 
 /** The `managed-by` label of the EndpointSlices that Kubernetes keeps up to date. */
-export const KUBERNETES = 'endpointslice-controller.k8s.io'
+export const ENDPOINT_SLICE_CONTROLLER = 'endpointslice-controller.k8s.io'
 /** This controller only copies the Endpoints that somebody else has written, so it removes no dead ones. */
 const MIRRORING_CONTROLLER = 'endpointslicemirroring-controller.k8s.io'
 const LABELS_OF_ONE_POD = ['statefulset.kubernetes.io/pod-name', 'apps.kubernetes.io/pod-index']
@@ -98,7 +98,7 @@ export function assumeBackends({ endpoints }: ClusterFacts): Backends {
   const listEndpoints = (slices: readonly EndpointView[]): readonly Endpoint[] => {
     const nodes = [...countPodsByNode(slices)].flatMap(([node, count]) => Array<string | undefined>(count).fill(node))
     if (slices.some(({ servingElsewhere }) => servingElsewhere)) nodes.push(undefined)
-    return nodes.map((nodeName) => ({ nodeName, hints: {}, manager: KUBERNETES }))
+    return nodes.map((nodeName) => ({ nodeName, hints: {}, manager: ENDPOINT_SLICE_CONTROLLER }))
   }
   const ready = new Map(Array.from(endpoints, ([key, slices]) => [key, listEndpoints(slices)]))
   return { ready, slices: new Map(), neverUnready: new Set(), selected: new Map() }

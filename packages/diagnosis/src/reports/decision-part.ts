@@ -10,7 +10,7 @@ import {
 } from '@clarion/core'
 import { nameSome } from '../cluster/speaker-answers.ts'
 import type { DecisionPart, Reason } from './explanation.ts'
-import { areForeign, type Nodes, remedyForRequest, STOP_OTHER } from './foreign-addresses.ts'
+import { areForeign, type Nodes, remedyForRequest, STOP_OTHER_LOAD_BALANCER } from './foreign-addresses.ts'
 import { poolRemedy, remedyFor } from './remedies.ts'
 
 /** The facts about the cluster that a message or a fix may mention. */
@@ -80,7 +80,7 @@ export function describeRefusal(refusal: Refusal, pools: ConfigObjects['pools'] 
 export function lossReason(decision: Decision, context: ReasonContext): Reason | null {
   if (!('lost' in decision) || decision.lost === undefined) return null
   const reason = reasonOf(decision.lost, context)
-  return areForeign(decision.lost, context.nodes) ? { ...reason, remedy: STOP_OTHER } : reason
+  return areForeign(decision.lost, context.nodes) ? { ...reason, remedy: STOP_OTHER_LOAD_BALANCER } : reason
 }
 
 /** Returns why the Service does not get its request, or why Clarion does not handle it. Otherwise it returns null. */

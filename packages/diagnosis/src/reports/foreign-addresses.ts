@@ -7,7 +7,7 @@ import { cidrContains, type Ip } from '@clarion/inet'
 
 export type Nodes = ReadonlyMap<string, NodeView>
 
-export const STOP_OTHER =
+export const STOP_OTHER_LOAD_BALANCER =
   'stop the other load balancer that writes the Service’s external IPs (ServiceLB of K3s: --disable=servicelb)'
 
 export const nodeOf = (ip: Ip, nodes: Nodes): NodeView | undefined =>

@@ -5,7 +5,7 @@ import type { ClusterConnection } from '../cluster/connection.ts'
 import type { Workload } from '../cluster/service-objects.ts'
 import { nameSome } from '../cluster/speaker-answers.ts'
 import type { Reason } from './explanation.ts'
-import { nodeOf, STOP_OTHER } from './foreign-addresses.ts'
+import { nodeOf, STOP_OTHER_LOAD_BALANCER } from './foreign-addresses.ts'
 
 export interface UnannouncedContext {
   readonly connection: Pick<ClusterConnection, 'facts' | 'namespace'>
@@ -71,7 +71,9 @@ function describeUnadvertised(service: ServiceView, { connection, config }: Unan
 /** Explains an external IP that belongs to a node. The general fix would wrongly add it to a pool. */
 function describeNodeIp({ ips }: ServiceView, { connection: { facts } }: UnannouncedContext): Words {
   const ip = ips.find((candidate) => nodeOf(candidate, facts.nodes) !== undefined)
-  return ip === undefined ? {} : { message: `${ip} is the IP of node ${nodeOf(ip, facts.nodes)?.name}`, remedy: STOP_OTHER }
+  return ip === undefined
+    ? {}
+    : { message: `${ip} is the IP of node ${nodeOf(ip, facts.nodes)?.name}`, remedy: STOP_OTHER_LOAD_BALANCER }
 }
 
 function describeWorkload({ namespace }: ServiceView, workload: Workload): Words {

@@ -36,7 +36,7 @@ test('a million malformed and foreign Ethernet frames: each is counted or passed
       onDrop: (why) => count(why),
       onClosed: (why) => count(why),
     },
-    { now: () => now, transmit: () => true, isDecided: () => true, forget() {} },
+    { now: () => now, transmit: () => true, mayAnswerFromCache: () => true, forget() {} },
   )
   const random = noise(20_261_123)
   const buffer = new Uint8Array(LONGEST)

@@ -18,7 +18,7 @@ export function memoryHost(ports: readonly MemoryPort[]): MemoryHost {
   const links = new Map<number, Link>(ports.map(({ link }) => [link.index, link]))
   const listeners = new Set<() => void>()
   for (const port of ports) {
-    port.isBeside(ports)
+    port.setHostPorts(ports)
     const { index } = port.link
     port.onChange((link) => {
       if (link === undefined) links.delete(index)

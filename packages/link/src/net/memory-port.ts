@@ -29,9 +29,9 @@ export interface MemoryPort {
   /** Frames that arrived so far, read or not. */
   received(): number
   /** Whether a frame waits on a socket that was opened with `decides`. */
-  isDeciding(): boolean
+  hasDecidingFrame(): boolean
   /** Tells the port about all ports of its host, including itself. */
-  isBeside(ports: readonly MemoryPort[]): void
+  setHostPorts(ports: readonly MemoryPort[]): void
   /** Calls the listener after each change, with undefined once the link is gone. The returned function unsubscribes. */
   onChange(listener: (link: Link | undefined) => void): () => void
 }
@@ -76,7 +76,7 @@ export function memoryPort(initialLink: Link, cable: Cable): MemoryPort {
       const socket = memorySocket(wanted, options, {
         now: cable.now,
         transmit,
-        isDecided: () => !hostPorts.some((port) => port.isDeciding()),
+        mayAnswerFromCache: () => !hostPorts.some((port) => port.hasDecidingFrame()),
         forget: (closed) => sockets.delete(closed),
       })
       sockets.add(socket)
@@ -110,8 +110,8 @@ export function memoryPort(initialLink: Link, cable: Cable): MemoryPort {
       for (const socket of receivers) if (!isFrozen || inKernel.has(socket)) socket.receive()
     },
     received: () => received,
-    isDeciding: () => sockets.values().some((socket) => socket.isDeciding()),
-    isBeside(ports) {
+    hasDecidingFrame: () => sockets.values().some((socket) => socket.hasDecidingFrame()),
+    setHostPorts(ports) {
       hostPorts = ports
     },
     onChange(listener) {

@@ -11,7 +11,7 @@ export interface MemorySocket extends PacketSocket {
   /** Keeps a frame as the kernel would, until `receive`; other EtherTypes are ignored. */
   arrive(frame: Omit<FrameFacts, 'ageMicros'>): void
   /** Whether a frame waits that may change answers. See `PacketSocketOptions.decides`. */
-  isDeciding(): boolean
+  hasDecidingFrame(): boolean
   /** Closes the socket because its link is gone, and calls `onClosed`. */
   lose(why: string): void
 }
@@ -22,7 +22,7 @@ export interface MemorySocketPort {
   /** Sends a frame, and returns whether the link accepted it. */
   transmit(frame: Uint8Array): boolean
   /** It is false while a frame that may change answers waits on any socket of this host. */
-  isDecided(): boolean
+  mayAnswerFromCache(): boolean
   forget(socket: MemorySocket): void
 }
 
@@ -63,7 +63,9 @@ export function memorySocket(link: Link, options: PacketSocketOptions, port: Mem
   let isAnswered = true
   const answerFromCache = (frame: FrameFacts): boolean => {
     const cached = answers.size === 0 ? undefined : answers.get(keyOf(frame))
-    return cached !== undefined && frame.ageMicros <= MAX_REPEATED_AGE_MS * 1000 && port.isDecided() && port.transmit(cached)
+    return (
+      cached !== undefined && frame.ageMicros <= MAX_REPEATED_AGE_MS * 1000 && port.mayAnswerFromCache() && port.transmit(cached)
+    )
   }
   const deliverFrame = (frame: FrameFacts) => {
     const bytes = frame.bytes.subarray(0, longestFrame(link))
@@ -94,7 +96,7 @@ export function memorySocket(link: Link, options: PacketSocketOptions, port: Mem
         isReading = false
       }
     },
-    isDeciding: () => options.decides === true && waiting.length > 0,
+    hasDecidingFrame: () => options.decides === true && waiting.length > 0,
     lose(why) {
       if (!isOpen) return
       socket.close()

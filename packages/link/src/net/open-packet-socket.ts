@@ -29,7 +29,7 @@ import {
   type PacketSocket,
   type PacketSocketOptions,
 } from './packet-socket.ts'
-import { createRests } from './rests.ts'
+import { createReadPauses } from './read-pauses.ts'
 import { packetAddress, packetAddressLink } from './sockaddr.ts'
 
 /** The kernel caps this size at net.core.rmem_max. */
@@ -58,7 +58,9 @@ function openOn(clock: Clock, link: Link, options: PacketSocketOptions): PacketS
   let currentFrame: Message | undefined
   if (options.decides === true) native.decides()
   const pauseIfBusy =
-    options.restMs === undefined ? undefined : createRests(clock, options.restMs, (isPaused) => isOpen && native.rest(isPaused))
+    options.restMs === undefined
+      ? undefined
+      : createReadPauses(clock, options.restMs, (isPaused) => isOpen && native.rest(isPaused))
 
   const stopReading = readMessages(native, longestFrame(link), {
     onMessage(message) {

@@ -8,7 +8,7 @@ import type { InstalledProgram } from '../../../../diagnosis/src/cluster/install
 import { advertisementYaml, nodeYaml, poolYaml, testCluster } from '../../../../diagnosis/src/cluster/testing/test-cluster.ts'
 import type { Evidence } from '../../../../diagnosis/src/evidence/evidence.ts'
 import type { NodeFailure } from '../../../../diagnosis/src/prediction/outage.ts'
-import { fetchBackends, KUBERNETES } from '../../../../diagnosis/src/prediction/read-backends.ts'
+import { ENDPOINT_SLICE_CONTROLLER, fetchBackends } from '../../../../diagnosis/src/prediction/read-backends.ts'
 import { type NodeFailureOptions, planNodeFailure } from './node-failure.ts'
 
 const NODES = ['n1', 'n2', 'n3']
@@ -20,7 +20,7 @@ async function openCluster(count: number): Promise<ClusterConnection> {
   const metadataOf = (i: number) => ({
     name: `s${i}`,
     namespace: 'shop',
-    labels: { 'kubernetes.io/service-name': `s${i}`, 'endpointslice.kubernetes.io/managed-by': KUBERNETES },
+    labels: { 'kubernetes.io/service-name': `s${i}`, 'endpointslice.kubernetes.io/managed-by': ENDPOINT_SLICE_CONTROLLER },
   })
   const services = Array.from({ length: count }, (_, i) => ({
     apiVersion: 'v1',

@@ -11,7 +11,7 @@ import {
   testCluster,
 } from '../../../../diagnosis/src/cluster/testing/test-cluster.ts'
 import type { NodeFailure } from '../../../../diagnosis/src/prediction/outage.ts'
-import { KUBERNETES } from '../../../../diagnosis/src/prediction/read-backends.ts'
+import { ENDPOINT_SLICE_CONTROLLER } from '../../../../diagnosis/src/prediction/read-backends.ts'
 import { PLAIN } from '../../output/paint.ts'
 import { type NodeFailureOptions, planNodeFailure } from './node-failure.ts'
 
@@ -55,7 +55,7 @@ function sliceYaml(name: string, pods: readonly string[], hints?: Setting['hints
   const metadata = {
     name,
     namespace: 'shop',
-    labels: { 'kubernetes.io/service-name': name, 'endpointslice.kubernetes.io/managed-by': KUBERNETES },
+    labels: { 'kubernetes.io/service-name': name, 'endpointslice.kubernetes.io/managed-by': ENDPOINT_SLICE_CONTROLLER },
   }
   return `---\n${stringify({ apiVersion: 'discovery.k8s.io/v1', kind: 'EndpointSlice', metadata, addressType: 'IPv4', endpoints })}`
 }

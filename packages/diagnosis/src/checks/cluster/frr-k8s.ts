@@ -3,19 +3,19 @@ import { type Cidr, parseCidr } from '@clarion/inet'
 import type { FrrConfiguration } from '../../cluster/read-frr-configurations.ts'
 import { ifRead, isUnread } from '../../cluster/reading.ts'
 import type { Evidence } from '../../evidence/evidence.ts'
-import { listHeldNodes } from '../../reports/peers.ts'
+import { listNodesWithForeignSession } from '../../reports/peers.ts'
 import { nameNodes } from '../../words/name-nodes.ts'
 import { type Finding, problem, skipped } from '../finding.ts'
 
-export const HAND_OVER =
+export const HAND_OVER_REMEDY =
   'run the remaining steps of the migration, which hand the sessions over node by node (docs/reference/migration.md#frr-k8s)'
 
 /** The reasons that a Service shows while frr-k8s, and not the speaker, has the BGP sessions. */
-export const NO_SESSION: readonly string[] = ['SessionsDown', 'NoSessionAtEndpoints']
+export const NO_SESSION_REASONS: readonly string[] = ['SessionsDown', 'NoSessionAtEndpoints']
 
 /** Lists MetalLB's FRRConfigurations whose sessions still run. They are "frozen", because MetalLB no longer updates them. */
 function listFrozenConfigurations({ frrConfigurations, speakers }: Evidence): readonly FrrConfiguration[] {
-  const nodesWithForeignSession = listHeldNodes(speakers.sessions)
+  const nodesWithForeignSession = listNodesWithForeignSession(speakers.sessions)
   return (ifRead(frrConfigurations) ?? []).filter(
     ({ node = '', routers }) => nodesWithForeignSession.includes(node) && routers.length > 0,
   )
@@ -35,5 +35,5 @@ export function findUnfinishedHandOver(evidence: Evidence): readonly Finding[] {
   const nodes = listFrozenConfigurations(evidence).flatMap(({ node }) => node ?? [])
   if (nodes.length === 0) return []
   const message = `the hand-over from frr-k8s is unfinished on ${nameNodes(nodes)}. Its routes are frozen, so they follow neither Services nor pods`
-  return [problem(message, HAND_OVER)]
+  return [problem(message, HAND_OVER_REMEDY)]
 }

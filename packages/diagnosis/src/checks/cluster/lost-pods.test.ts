@@ -12,7 +12,7 @@ import {
 } from '../../cluster/testing/test-cluster.ts'
 import { findDeadNodes, findLifeless } from '../../evidence/dead-nodes.ts'
 import { gatherEvidence } from '../../evidence/evidence.ts'
-import { assumeBackends, type Backends, KUBERNETES } from '../../prediction/read-backends.ts'
+import { assumeBackends, type Backends, ENDPOINT_SLICE_CONTROLLER } from '../../prediction/read-backends.ts'
 import { runChecks, writeLines } from '../run-checks.ts'
 import { findLostPods } from './lost-pods.ts'
 
@@ -79,7 +79,11 @@ test('it promises no end where the prediction sees none, and spares a Service th
   const find = (more: Partial<Backends>) =>
     findLostPods({ ...evidence, backends: { ...assumeBackends(evidence.connection.facts), ...more } })
   expect(find({ neverUnready: new Set(['shop/web']) })[0]?.message).toMatch(/until the node is back .publishNotReady/)
-  const hinted = ['n1', 'n2'].map((name) => ({ nodeName: name, manager: KUBERNETES, hints: { forNodes: [{ name }] } }))
+  const hinted = ['n1', 'n2'].map((name) => ({
+    nodeName: name,
+    manager: ENDPOINT_SLICE_CONTROLLER,
+    hints: { forNodes: [{ name }] },
+  }))
   expect(find({ ready: new Map([['shop/web', hinted]]) })).toEqual([])
 })
 

@@ -1,5 +1,5 @@
 import { ifRead } from '../../cluster/reading.ts'
-import { listExposed } from '../../evidence/dead-nodes.ts'
+import { listServicesOnDeadNodes } from '../../evidence/dead-nodes.ts'
 import type { Evidence } from '../../evidence/evidence.ts'
 import { describeOutage } from '../../prediction/outage.ts'
 import { predictLostPods } from '../../prediction/predict.ts'
@@ -18,7 +18,7 @@ export function findLostPods(evidence: Evidence): readonly Finding[] {
   const site = describeSite(connection, config, ifRead(backends) ?? assumeBackends(connection.facts), deadNodes)
   const livingNodes = [...connection.facts.nodes.keys()].filter((node) => !deadNodes.has(node))
   const owners = Map.groupBy(speakers.owners, ({ service }) => service)
-  return listExposed(evidence, deadNodes).flatMap((service) => {
+  return listServicesOnDeadNodes(evidence, deadNodes).flatMap((service) => {
     const readyEndpoints = site.backends.ready.get(service.key) ?? []
     const deadPodNodes = [...deadNodes].filter((node) => readyEndpoints.some(({ nodeName }) => nodeName === node)).sort()
     const livingOwners = owners.get(service.key)?.flatMap(({ node }) => (node === null || deadNodes.has(node) ? [] : node))

@@ -18,7 +18,7 @@ import { type Reason, usesLayer2 } from '../../reports/explanation.ts'
 import { describeUnannounced } from '../../reports/unannounced.ts'
 import { nameNodes } from '../../words/name-nodes.ts'
 import { type Finding, note, ok, problem, skipped, warning } from '../finding.ts'
-import { HAND_OVER, listFrozenRoutes, NO_SESSION } from './frr-k8s.ts'
+import { HAND_OVER_REMEDY, listFrozenRoutes, NO_SESSION_REASONS } from './frr-k8s.ts'
 
 /**
  * The election is recomputed for at most this many unannounced Services, because it costs a hash for each node. Further Services
@@ -39,7 +39,7 @@ const PERHAPS_BY_METALLB = warning(
   'test it from a client, and finish the migration',
 )
 const BEFORE_FIRST_POOL = note('its IP is from another load balancer, and Clarion announces it only once a pool has it')
-const BY_FROZEN_ROUTES = warning('only the frozen routes of frr-k8s announce its IP', HAND_OVER)
+const BY_FROZEN_ROUTES = warning('only the frozen routes of frr-k8s announce its IP', HAND_OVER_REMEDY)
 const NO_ENDPOINTS = { why: 'NoEndpoints', ...unansweredBecause('NoEndpoints') }
 
 /** Older releases of MetalLB name the pool in an annotation with their former prefix. */
@@ -59,7 +59,7 @@ export function findUnannounced(evidence: Evidence): readonly Finding[] {
       return { ...BEFORE_FIRST_POOL, name: service.key, is: 'service' }
     if (hasMetalLB && REASONS_OF_MISSING_REPORTS.includes(reason.why))
       return { ...PERHAPS_BY_METALLB, name: service.key, is: 'service' }
-    if (NO_SESSION.includes(reason.why) && service.ips.every(isFrozen))
+    if (NO_SESSION_REASONS.includes(reason.why) && service.ips.every(isFrozen))
       return { ...BY_FROZEN_ROUTES, name: service.key, is: 'service', why: reason.why }
     return { level: 'problem', name: service.key, is: 'service', state: 'not announced', ...reason }
   })
@@ -116,7 +116,7 @@ export function findIgnoredRequests({ allocation }: Evidence): readonly Finding[
 
 /** Finds the Services that have no IP. */
 export function findWaiting({ connection, allocation, services }: Evidence): readonly Finding[] {
-  const unwritten = { message: whyNotYet(connection), remedy: 'if this lasts, read the log of the controller' }
+  const unwritten = { message: whyNotYetAssigned(connection), remedy: 'if this lasts, read the log of the controller' }
   return (allocation.isBlind ? [] : services.waiting).map(({ key, created }) => {
     const since = created > EARLIEST_REAL_CREATION_MS ? new Date(created).toISOString() : null
     return {
@@ -155,7 +155,7 @@ export function findUndeleted({ allocation }: Evidence): readonly Finding[] {
 }
 
 /** Explains why a Service has no IP in its status, although the controller's rules would give it one. */
-export function whyNotYet({ lease }: ClusterConnection): string {
+export function whyNotYetAssigned({ lease }: ClusterConnection): string {
   const ipIsFree = 'an IP is free for it'
   if (lease === undefined) return `${ipIsFree}, but no controller has written it yet. Is one running?` // a folder, or an account with few rights
   if (lease === 'absent') return `${ipIsFree}, but no controller has led here yet. Is one running?`

@@ -2,12 +2,12 @@ import { countOf } from '@clarion/ui'
 import type { Evidence } from '../../evidence/evidence.ts'
 import type { ClusterSurvey } from '../../evidence/survey.ts'
 import type { PeerSession } from '../../reports/peers.ts'
-import { mayBeMeant } from '../../reports/peers.ts'
+import { mayBeIntended } from '../../reports/peers.ts'
 import { nameNodes } from '../../words/name-nodes.ts'
 import { type Finding, ok, skipped } from '../finding.ts'
 
 /** Whether the BGP session has a problem that the operator cannot have intended. */
-export const isFaulty = ({ problem }: PeerSession): boolean => problem !== null && !mayBeMeant(problem.why)
+export const isFaulty = ({ problem }: PeerSession): boolean => problem !== null && !mayBeIntended(problem.why)
 
 /** Reports the BGP sessions with a problem. Those with the same peer and reason become one finding, which names their nodes. */
 export function checkSessions({ speakers: { sessions } }: Evidence): readonly Finding[] {

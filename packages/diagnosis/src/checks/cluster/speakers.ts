@@ -72,7 +72,7 @@ function describeLinksWithoutCarrier(links: NodeReport['links']): Omit<Finding, 
 }
 
 /** Finds the links without a carrier that no IP needs. They may be spare NICs, so they do not hide other faults of their node. */
-export const findFurtherLinks = ({ speakers }: Evidence): readonly Finding[] =>
+export const findSpareLinksDown = ({ speakers }: Evidence): readonly Finding[] =>
   speakers.nodes
     .filter(({ lost, links }) => lost === null && listLinksWithoutCarrier(links).length > 0 && !lacksNeededLink(links))
     .map(({ name, links }) => ({ level: 'problem', name, is: 'node', ...describeLinksWithoutCarrier(links) }))

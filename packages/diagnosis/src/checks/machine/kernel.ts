@@ -5,7 +5,7 @@ import type { Evidence } from '../../evidence/evidence.ts'
 import type { Machine, ReadText } from '../../evidence/machine.ts'
 import { type Finding, isProblem, ok, problem, skipped } from '../finding.ts'
 
-export const CONF = '/proc/sys/net/ipv4/conf'
+export const IPV4_CONF_PATH = '/proc/sys/net/ipv4/conf'
 
 export function describeMachine({ machine }: Evidence): readonly Finding[] {
   if (isUnread(machine)) return [skipped(machine.failure)]
@@ -23,8 +23,8 @@ export const excuseOutsideCluster = (findings: readonly Finding[], { isElsewhere
 /** In ipvs mode every node has every address on kube-ipvs0, and its kernel answers ARP for it unless a setting prevents that. */
 export function checkStrictArp({ read }: Pick<Machine, 'read'>): Finding {
   if (read('/sys/class/net/kube-ipvs0/ifindex') === undefined) return ok('kube-proxy does not run ipvs here')
-  const [ignore, announce] = ['arp_ignore', 'arp_announce'].map((name) => parseCount(read(`${CONF}/all/${name}`)))
-  if (ignore === undefined || announce === undefined) return skipped(`${CONF}/all cannot be read`)
+  const [ignore, announce] = ['arp_ignore', 'arp_announce'].map((name) => parseCount(read(`${IPV4_CONF_PATH}/all/${name}`)))
+  if (ignore === undefined || announce === undefined) return skipped(`${IPV4_CONF_PATH}/all cannot be read`)
   const remedy = 'set strictARP: true in the ConfigMap kube-proxy (mode ipvs), and restart kube-proxy'
   if (ignore < 1 || announce < 2) {
     return problem(

@@ -3,7 +3,7 @@ import { familyOf } from '@clarion/inet'
 import { type CountingLinks, evaluateLink, findNeededFilter, type Link, type ReversePathFilter } from '@clarion/link/rules'
 import type { Machine, ReadText, Selection } from '../../evidence/machine.ts'
 import { type Finding, note, ok, problem, skipped } from '../finding.ts'
-import { CONF, settingOf } from './kernel.ts'
+import { IPV4_CONF_PATH, settingOf } from './kernel.ts'
 
 /** The index is the value of the sysctl rp_filter. */
 const FILTERS: readonly ReversePathFilter[] = ['off', 'strict', 'loose']
@@ -20,9 +20,9 @@ export function reversePathFindings(
 ): readonly Finding[] {
   if (links === undefined) return [skipped('the interfaces cannot be listed')]
   if (links.counting.length < 2) return [ok('fewer than two interfaces announce, so it has no effect')]
-  const readFilter = (name: string) => Number.parseInt(read(`${CONF}/${name}/rp_filter`) ?? '', 10)
+  const readFilter = (name: string) => Number.parseInt(read(`${IPV4_CONF_PATH}/${name}/rp_filter`) ?? '', 10)
   const all = readFilter('all')
-  if (Number.isNaN(all)) return [skipped(`${CONF}/all/rp_filter cannot be read`)]
+  if (Number.isNaN(all)) return [skipped(`${IPV4_CONF_PATH}/all/rp_filter cannot be read`)]
   const clientLinks = new Set(selections.flatMap((selection) => findLinksWithClients(links, selection)))
   const findings = links.counting.flatMap((link) => {
     const value = Math.max(all, readFilter(link.name) || 0) // the kernel takes the higher one (ip-sysctl)

@@ -4,11 +4,11 @@ import { CILIUM_IPAM } from '@clarion/core'
 import { type Cidr, cidrLast, parseAddresses, parseCidr } from '@clarion/inet'
 import type { ClusterConnection } from '../../cluster/connection.ts'
 import {
+  type CniRouter,
   type Container,
   type DaemonSet,
   listKubeRouters,
   type Neighbours,
-  type Rival,
   type Taint,
   type Toleration,
 } from '../../cluster/read-neighbours.ts'
@@ -129,7 +129,7 @@ function kubeRouterFindings({ facts }: Cluster, router: Container): readonly Fin
 }
 
 /** Lists the routers with which kube-router peers, from its flag and from the annotations of Nodes. */
-function listRivals(kubeRouter: Container, annotated: readonly Rival[]): readonly Rival[] {
+function listRivals(kubeRouter: Container, annotated: readonly CniRouter[]): readonly CniRouter[] {
   if (!isOn(kubeRouter, 'run-router')) return []
   const byFlag = readFlag(kubeRouter, 'peer-router-ips').flatMap((list) => list.split(','))
   return [...byFlag.map((address) => ({ setting: '--peer-router-ips', address })), ...annotated]

@@ -5,7 +5,7 @@
 import { cidrContains, parseIp } from '@clarion/inet'
 import type { ClusterConnection } from '../../cluster/connection.ts'
 import { whyUnchecked } from '../../cluster/decide.ts'
-import type { Rival } from '../../cluster/read-neighbours.ts'
+import type { CniRouter } from '../../cluster/read-neighbours.ts'
 import { isUnread } from '../../cluster/reading.ts'
 import type { Evidence } from '../../evidence/evidence.ts'
 import { listSessions } from '../../reports/peers.ts'
@@ -23,7 +23,11 @@ export function checkCalico({ connection, calicoRouters }: Pick<Evidence, 'conne
 }
 
 /** `rivals` are the routers in the configuration of the CNI. */
-export function sharedRouterFindings(connection: ClusterConnection, cni: string, rivals: readonly Rival[]): readonly Finding[] {
+export function sharedRouterFindings(
+  connection: ClusterConnection,
+  cni: string,
+  rivals: readonly CniRouter[],
+): readonly Finding[] {
   if (rivals.length === 0) return []
   return listPeersFromNodeAddress(connection).flatMap(({ name, router }) => {
     const rival = rivals.find(({ address }) => parseIp(address.trim()) === router)

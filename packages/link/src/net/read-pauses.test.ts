@@ -1,11 +1,11 @@
 import { expect, test } from '@jest/globals'
 import { virtualClock } from 'memberlist-ts'
-import { createRests } from './rests.ts'
+import { createReadPauses } from './read-pauses.ts'
 
 function open() {
   const clock = virtualClock()
   const told: string[] = []
-  const read = createRests(clock, 30, (rests) => told.push(`${rests ? 'rests' : 'reads'} @${clock.now()}`))
+  const read = createReadPauses(clock, 30, (rests) => told.push(`${rests ? 'rests' : 'reads'} @${clock.now()}`))
   return { clock, told, read }
 }
 

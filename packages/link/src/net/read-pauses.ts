@@ -13,7 +13,11 @@ const EARLY_MS = 2
  * Pauses a busy socket for `pauseMs` after a read, so that frames are read in batches: a wake-up costs more than reading another
  * frame. Returns the function to call after each read.
  */
-export function createRests(clock: Clock, pauseMs: number, setPaused: (isPaused: boolean) => void): (frames: number) => void {
+export function createReadPauses(
+  clock: Clock,
+  pauseMs: number,
+  setPaused: (isPaused: boolean) => void,
+): (frames: number) => void {
   let readAt = Number.NEGATIVE_INFINITY
   // A leaky bucket: each frame adds one, and FRAMES_PER_PAUSE drain away in each `pauseMs`.
   let surplus = 0
