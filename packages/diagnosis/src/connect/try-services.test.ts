@@ -14,6 +14,7 @@ import { tryServices } from './try-services.ts'
 
 const ENDS: Readonly<Record<string, ExchangeResult>> = {
   '+': { result: 'accepted', reply: 'replied' },
+  a: { result: 'accepted', reply: 'acknowledged' },
   s: { result: 'accepted', reply: 'silent' },
   h: { result: 'accepted', reply: 'hung up' },
   p: { result: 'accepted', reply: 'plain HTTP' },
@@ -56,6 +57,20 @@ test.each<[string, string, Parameters<typeof examine>[1], RegExp]>([
   ['SSH', '+', { port: { port: 22 } }, /^1 Works .*1 connection is too few/],
   ['VNC', '+', { port: { port: 5900 } }, /^1 Works/],
   ['VNC on another port', '+', { port: { port: 6000, name: 'vnc' } }, /^1 Works/],
+  ['an unknown protocol', 'a', { port: { port: 6000 } }, /^8 Works .*Ports of unknown protocols got no data/],
+  [
+    'a port that cannot be tested',
+    '+',
+    {
+      spec: {
+        ports: [
+          { port: 80, targetPort: 80 },
+          { port: 123, targetPort: 123, protocol: 'UDP' },
+        ],
+      },
+    },
+    /^8 Works .*Port 123\/UDP of shop\/web was not tested/,
+  ],
   ['silence', 's', {}, /^8 CannotTell warning: .*stateful router.*PROXY.*MTU/],
   ['one silent pod', '+s+', {}, /^8 CannotTell warning: .*nothing comes back \(1 of 8/],
   ['a server that hangs up', 'h', {}, /^8 CannotTell note: .*PROXY/],
