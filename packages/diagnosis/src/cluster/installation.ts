@@ -106,6 +106,7 @@ async function findInstallation(client: Client, options: ClusterOptions): Promis
   const listed = inNamespace?.some(hasWantedClass) || options.given.has('namespace') ? inNamespace : await listPrograms(client)
   // With a class that no installation has, the user asks what a change of the class would do.
   const candidates = listed?.some(hasWantedClass) ? listed.filter(hasWantedClass) : (listed ?? [])
+  // The pods of one installation share a namespace and a class. Among several installations, the options must match one.
   const byOptions = Map.groupBy(candidates, formatOptions)
   const isChosen = byOptions.size <= 1 || (options.given.has('namespace') && options.given.has('lbClass'))
   const programs = isChosen ? candidates : byOptions.get(formatOptions(options))

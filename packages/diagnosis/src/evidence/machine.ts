@@ -66,6 +66,7 @@ export const ON_A_NODE = 'Run clarion doctor on a node to check this'
 export const askLocalSpeaker = async ({ settings }: ClusterConnection): Promise<SpeakerStates> =>
   readStates(process.platform === 'linux' ? await reachLocalSpeaker(settings.healthPort).ask('/state') : [])
 
+/** Probes the `named` IPs, or else a sample, by ARP and ping, and tries the gossip ports. `here` is this machine's speaker. */
 export async function probeMachine(
   survey: ClusterSurvey,
   named: readonly Ip[],
@@ -81,6 +82,8 @@ export async function probeMachine(
   const mayBeOnOtherLan = isElsewhere && !isNamed
   const selections = listSelections(connection, here?.node)
   const links = await announcingLinks(new Set(selections.flatMap(({ interfaces }) => (interfaces === 'all' ? [] : interfaces))))
+
+  // ARP is tried for the IPv4 addresses in layer 2. A machine that may be on another LAN skips those outside its subnets.
   const bgpIps = new Set(survey.speakers.owners.flatMap(({ from, address }) => (from === 'bgp' ? address : [])))
   const layer2Ips = isNamed || !hasOtherAnnouncer(connection) ? addresses.filter((ip) => isIpv4(ip) && !bgpIps.has(ip)) : []
   const far = layer2Ips.filter((ip) => mayBeOnOtherLan && !links?.counting.some((link) => isInSubnet(link, ip)))
@@ -90,6 +93,7 @@ export async function probeMachine(
     ofNodes: listNodeIps(facts),
     ofServices: new Set(facts.services.values().flatMap(({ ips }) => ips)),
   }
+
   const [gossipPorts, byRoute, answers] = await Promise.all([
     Promise.all(
       facts.speakers
@@ -101,6 +105,7 @@ export async function probeMachine(
     links ? askArp(arpTargets, links.counting, known) : { failure: 'its interfaces cannot be listed' },
   ])
   const arp = mayBeOnOtherLan ? await discardIfOnOtherLan(answers, facts) : answers
+
   const place = {
     here,
     isElsewhere,

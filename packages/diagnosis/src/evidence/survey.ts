@@ -55,6 +55,7 @@ export function listAssignments(connection: ClusterConnection, decided: Decided)
     const reason =
       'refusal' in decision ? decisionReason(decision, { namespace, nodes: facts.nodes, pools: facts.config.pools }) : null
     if (reason === null) continue
+    // If the Service should have shared an IP, the obstacle to sharing gives a better fix than the full pool does.
     const [cause] = unshared.get(key) ?? []
     const words = cause && { message: `${reason.message}, and ${cause.message}`, remedy: remedyFor(cause.refusal, namespace) }
     refusals.set(key, { ...reason, ...words })

@@ -53,11 +53,13 @@ export async function explainService(
     nodes: facts.nodes,
     pools: facts.config.pools,
   })
+
   const [reported, evidence] = await Promise.all([
     announcementOf(key, connection, decided, at),
     options.known ?? gatherForService(key, connection, options),
   ])
   const findings = runChecks({ ...evidence, focus: { view, decided } })
+
   const { health } = evidence
   const candidates = reported.candidates.map((candidate) => showHealth(candidate, health.get(candidate.node)))
   const layer2 = await refineRefusal({ ...reported, candidates }, view, connection, decided.config)
@@ -67,34 +69,42 @@ export async function explainService(
   const isLeftToBgp = bgp?.no === null && layer2.no?.why === 'NoMatchingAdvertisement'
   const isDelegated = layer2.no?.why === 'NoMatchingAdvertisement' && hasOtherAnnouncer(connection)
   const announcement = isLeftToBgp || isDelegated ? { ...layer2, no: null } : layer2
+
   const relevantFindings = chooseFindings(view, findings)
-  const notes = writeNotes(relevantFindings)
   const problems = relevantFindings.filter(isProblem)
   const cause = writeNotes(problems.filter(({ kind }) => CHECKS[kind].stopsServices))[0]?.message
-  const otherAllocatorRemedy = relevantFindings.find(({ kind }) => kind === 'other-allocator')?.remedy
-  // The usual remedy would add the other allocator's IP to a pool.
-  const blameOtherAllocator = (reason: Reason | null) =>
-    otherAllocatorRemedy && reason && ['OutsideEveryPool', 'IPNotAllowed'].includes(reason.why)
-      ? { ...reason, remedy: otherAllocatorRemedy }
-      : reason
-  const rankedCandidates = candidates.filter(({ rank }) => rank !== null)
-  const routesWithPeer = bgp?.routes.filter(({ peer }) => peer !== null) ?? []
-  const mayGetTraffic = new Set([...rankedCandidates, ...routesWithPeer].map(({ node }) => node))
+  const mayGetTraffic = findEligibleNodes(candidates, bgp)
+  const notes = [
+    ...writeNotes(relevantFindings).map(({ message, remedy }) => (remedy === null ? message : `${message}. Fix: ${remedy}`)),
+    ...listHealthNotes([...health].filter(([node]) => mayGetTraffic.has(node))),
+  ]
+  if (assignment.decision === 'Granted' && cause === undefined) notes.push(whyNotYetAssigned(connection))
+
   const parts = {
     ...describeService(view, connection, at, evidence.deadNodes),
     claims: claims.map(({ address, pool, phase }) => ({ address, pool, phase })),
     rests: cooldowns,
-    decision: { ...assignment, lost: blameOtherAllocator(assignment.lost) },
-    announcement: { ...announcement, no: blameOtherAllocator(announcement.no) },
+    decision: { ...assignment, lost: blameOtherAllocator(assignment.lost, relevantFindings) },
+    announcement: { ...announcement, no: blameOtherAllocator(announcement.no, relevantFindings) },
     bgp,
-    notes: [
-      ...notes.map(({ message, remedy }) => (remedy === null ? message : `${message}. Fix: ${remedy}`)),
-      ...listHealthNotes([...health].filter(([node]) => mayGetTraffic.has(node))),
-      ...(assignment.decision === 'Granted' && cause === undefined ? [whyNotYetAssigned(connection)] : []),
-    ],
+    notes,
   }
   const explanation = { verdict: evaluateService(parts, cause, writeNotes(problems)[0]?.message), ...parts }
   return options.connect ? withConnection(explanation, listAttempts(evidence, findings)[0]) : explanation
+}
+
+/** Replaces the fix for an IP outside the pools if another program assigns IPs. The usual fix would add that IP to a pool. */
+function blameOtherAllocator(reason: Reason | null, findings: readonly Found[]): Reason | null {
+  const remedy = findings.find(({ kind }) => kind === 'other-allocator')?.remedy
+  const isOutsidePools = reason?.why === 'OutsideEveryPool' || reason?.why === 'IPNotAllowed'
+  return remedy && isOutsidePools ? { ...reason, remedy } : reason
+}
+
+/** Returns the nodes that may get the Service's traffic, in layer 2 or by BGP. */
+function findEligibleNodes(candidates: readonly CandidatePart[], bgp: Explanation['bgp']): ReadonlySet<string> {
+  const rankedCandidates = candidates.filter(({ rank }) => rank !== null)
+  const routesWithPeer = bgp?.routes.filter(({ peer }) => peer !== null) ?? []
+  return new Set([...rankedCandidates, ...routesWithPeer].map(({ node }) => node))
 }
 
 function showHealth(candidate: CandidatePart, health: NodeHealth | undefined): CandidatePart {

@@ -125,19 +125,19 @@ function ownersOf(
       ? []
       : [{ address, service: key, node, interfaces, since: null, because, member, standsInFor, from: 'status' }]
   })
-  const all = [...fromSpeakers, ...fromStatuses]
-  if (all.length > 0) return all
-  const unowned = { address, service: key, node: null, interfaces: [], since: null, member: null, standsInFor: null }
-  const peers = peersInCondition(view)
-  const isOnlyRouted =
-    peers !== undefined && !statusesOf(key, connection.facts).some(({ unanswered }) => unanswered !== undefined)
-  const unsent = unservedInCondition(view).find(({ ip, why }) => ip === address && why !== 'NoEndpoints')
-  if (unsent !== undefined) return [{ ...unowned, because: unsent.why, from: 'nobody' }]
-  return [
-    isOnlyRouted
-      ? { ...unowned, because: `sent by BGP to ${peers}`, from: 'bgp' }
-      : { ...unowned, because: whyUnannouncedInCondition(view), from: 'nobody' },
-  ]
+  const owners = [...fromSpeakers, ...fromStatuses]
+  return owners.length > 0 ? owners : [reportUnowned(address, view, connection)]
+}
+
+/** Builds the row of an IP without a layer 2 owner. It is either sent to routers by BGP, or not announced. */
+function reportUnowned(address: string, service: ServiceView, { facts }: ClusterConnection): OwnerReport {
+  const unowned = { address, service: service.key, node: null, interfaces: [], since: null, member: null, standsInFor: null }
+  const unsent = unservedInCondition(service).find(({ ip, why }) => ip === address && why !== 'NoEndpoints')
+  if (unsent !== undefined) return { ...unowned, because: unsent.why, from: 'nobody' }
+  const peers = peersInCondition(service)
+  const isOnlyRouted = peers !== undefined && !statusesOf(service.key, facts).some(({ unanswered }) => unanswered !== undefined)
+  if (isOnlyRouted) return { ...unowned, because: `sent by BGP to ${peers}`, from: 'bgp' }
+  return { ...unowned, because: whyUnannouncedInCondition(service), from: 'nobody' }
 }
 
 function listSpeakerNotes({ node, missing, links, addresses }: SpeakerState): readonly string[] {

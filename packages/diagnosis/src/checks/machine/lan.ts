@@ -48,36 +48,43 @@ const LET_ARP_PASS =
   'if clarion owners names a node, and this machine is on its LAN, let ARP pass in the switch, hypervisor or Wi-Fi access point (docs/network.md)'
 
 /** Evaluates the replies for one IP on one link. `here` is this machine's speaker. Returns undefined if no machine answers. */
-function classifyAnswer(
-  answer: ArpAnswer,
-  here: SpeakerState | undefined,
-  { states: speakers, neighbours }: ClusterEvidence,
-): Finding | undefined {
-  const { address, link } = answer
-  const [where, macs] = [`on ${link}`, [...answer.macs]]
-  const [firstMac, ...otherMacs] = macs
-  const thisNodeAnswers = here !== undefined && listOwnLinks(here, address).includes(link)
-  // Our own speaker does not reply to this machine's requests. So if it owns the IP, any reply is a second answer.
-  if (otherMacs.length > 0 || (thisNodeAnswers && firstMac !== undefined)) {
-    const answerer = (thisNodeAnswers ? [here] : speakers).find((speaker) =>
-      macs.every((mac) => findLinkByMac(mac, speaker) !== undefined),
-    )
-    if (answerer !== undefined) {
-      const names = macs.map((mac) => findLinkByMac(mac, answerer)).join(' and ')
-      return ok(
-        `${address} is answered by node ${answerer.node} alone; more than one of its interfaces is on this LAN (${names})`,
-      )
-    }
-    const machines = macs.map((mac) => ({ mac, node: speakers.find((speaker) => findLinkByMac(mac, speaker))?.node }))
-    const names = machines.map(({ mac, node }) => (node === undefined ? mac : `node ${node} (${mac})`))
-    const message = `${address} is answered by ${[...(thisNodeAnswers ? ['this node'] : []), ...names].join(' and ')} ${where}`
-    const owner = indexAnswering(speakers).get(address)?.[0]?.owner
-    const rival = machines.find(({ node }) => node === undefined) ?? machines.find(({ node }) => node !== owner)
-    const remedy = rival?.node && describeConflict(address, rival, ifRead(neighbours)).remedy
-    return problem(message, remedy ?? 'find the machine whose MAC is not that of a node: it has this address, or proxy ARP')
+function classifyAnswer(answer: ArpAnswer, here: SpeakerState | undefined, cluster: ClusterEvidence): Finding | undefined {
+  const { address, link, macs } = answer
+  // Our own speaker does not see the requests that leave this link. So if it owns the IP, any reply is a second answer.
+  if (listOwnLinks(here, address).includes(link)) {
+    if (macs.size === 0) return ok(`${address} is answered by this node alone on ${link}`)
+    return classifySeveralAnswers(answer, here, cluster)
   }
-  if (thisNodeAnswers) return ok(`${address} is answered by this node alone ${where}`)
-  return firstMac === undefined ? undefined : ok(`${address} is answered by ${firstMac} ${where}`)
+  if (macs.size > 1) return classifySeveralAnswers(answer, undefined, cluster)
+  const [mac] = macs
+  return mac === undefined ? undefined : ok(`${address} is answered by ${mac} on ${link}`)
+}
+
+/** Reports a conflict, unless all answers come from one node. `localOwner` is this machine's speaker if it answers too. */
+function classifySeveralAnswers(
+  answer: ArpAnswer,
+  localOwner: SpeakerState | undefined,
+  { states: speakers, neighbours }: ClusterEvidence,
+): Finding {
+  const { address, link } = answer
+  const macs = [...answer.macs]
+  const hasAllMacs = (speaker: SpeakerState) => macs.every((mac) => findLinkByMac(mac, speaker) !== undefined)
+  const answerer = (localOwner ? [localOwner] : speakers).find(hasAllMacs)
+  if (answerer !== undefined) {
+    const names = macs.map((mac) => findLinkByMac(mac, answerer)).join(' and ')
+    return ok(`${address} is answered by node ${answerer.node} alone; more than one of its interfaces is on this LAN (${names})`)
+  }
+
+  const machines = macs.map((mac) => ({ mac, node: speakers.find((speaker) => findLinkByMac(mac, speaker))?.node }))
+  const names = machines.map(({ mac, node }) => (node === undefined ? mac : `node ${node} (${mac})`))
+  if (localOwner) names.unshift('this node')
+  const message = `${address} is answered by ${names.join(' and ')} on ${link}`
+
+  // The fix is about a machine outside the cluster if one answers, and otherwise about a node that is not the owner.
+  const owner = indexAnswering(speakers).get(address)?.[0]?.owner
+  const rival = machines.find(({ node }) => node === undefined) ?? machines.find(({ node }) => node !== owner)
+  const remedy = rival?.node && describeConflict(address, rival, ifRead(neighbours)).remedy
+  return problem(message, remedy ?? 'find the machine whose MAC is not that of a node: it has this address, or proxy ARP')
 }
 
 const findLinkByMac = (mac: string, { links }: SpeakerState): string | undefined =>

@@ -63,14 +63,18 @@ export function checkForwarding({ here, read, links, selections, usesBgp }: Mach
   if (here === undefined || links === undefined) return []
   const clientLinks = new Set(selections.flatMap((selection) => findLinksWithClients(links, selection)))
   const used = links.counting.filter((link) => clientLinks.has(link) || usesBgp || selections.length === 0)
+  const findings = used.map(({ name }) => checkForwardingSetting(read, 'ipv4', name))
   // For IPv6 only the setting `all` decides (ip-sysctl).
-  const ipv6Settings = selections.some(({ address }) => familyOf(address) === 'ipv6') ? [['ipv6', 'all'] as const] : []
-  return [...used.map(({ name }) => ['ipv4', name] as const), ...ipv6Settings].map(([family, link]) => {
-    const [setting, value] = [settingOf(family, link, 'forwarding'), read(`/proc/sys/net/${family}/conf/${link}/forwarding`)]
-    const name = family === 'ipv4' ? link : 'IPv6'
-    if (value === undefined) return skipped(`${setting} cannot be read`)
-    if (value.trim() !== '0') return ok(`the kernel forwards the packets of ${name}`)
-    const line = `forwarding is off for ${name}, so clients do not reach pods, unless the service proxy uses eBPF or Open vSwitch`
-    return { ...note(line, `on OpenShift set ipForwarding: Global, and elsewhere run: sysctl ${setting}=1`), name, line }
-  })
+  if (selections.some(({ address }) => familyOf(address) === 'ipv6')) findings.push(checkForwardingSetting(read, 'ipv6', 'all'))
+  return findings
+}
+
+function checkForwardingSetting(read: ReadText, family: 'ipv4' | 'ipv6', link: string): Finding {
+  const setting = settingOf(family, link, 'forwarding')
+  const value = read(`/proc/sys/net/${family}/conf/${link}/forwarding`)
+  const name = family === 'ipv4' ? link : 'IPv6'
+  if (value === undefined) return skipped(`${setting} cannot be read`)
+  if (value.trim() !== '0') return ok(`the kernel forwards the packets of ${name}`)
+  const line = `forwarding is off for ${name}, so clients do not reach pods, unless the service proxy uses eBPF or Open vSwitch`
+  return { ...note(line, `on OpenShift set ipForwarding: Global, and elsewhere run: sysctl ${setting}=1`), name, line }
 }
