@@ -2,52 +2,53 @@ import { type AnnouncingNode, compact, type ServiceKey } from '@clarion/core'
 import type { L2StatusView } from '@clarion/kinds'
 
 /**
- * The nodes that announce each Service, from ServiceL2Status objects. There should be one per Service and node; if there are two (a
- * restarted speaker has not removed its old one yet), the later name counts. A speaker's reason why no node answers counts as a
- * report without interfaces.
+ * An index of the nodes that announce each Service, built from ServiceL2Status objects. There should be one object per Service
+ * and node. If a restarted speaker has not removed its old one yet, the name that sorts last wins. A speaker's reason why no node
+ * announces a Service is indexed too, as an entry without interfaces.
  */
 export class Announcers {
-  /** By node. */
+  /** The announcing nodes of each Service, sorted by name. */
   readonly byService = new Map<ServiceKey, readonly AnnouncingNode[]>()
   readonly #objects = new Map<string, L2StatusView>()
-  readonly #ofService = new Map<ServiceKey, readonly string[]>()
+  readonly #idsByService = new Map<ServiceKey, readonly string[]>()
+  /** For each reporting node, its reasons why Services are not announced. */
   readonly #unanswered = new Map<string, ReadonlyMap<ServiceKey, string>>()
 
-  /** Replaces the reasons of a node's speaker. Returns the Services whose reason changed. */
-  setUnanswered(node: string, now: ReadonlyMap<ServiceKey, string> = new Map()): readonly ServiceKey[] {
+  /** Replaces a speaker's reasons why Services are not announced. Returns the Services whose reason changed. */
+  setUnanswered(node: string, reasons: ReadonlyMap<ServiceKey, string> = new Map()): readonly ServiceKey[] {
     const before = this.#unanswered.get(node) ?? new Map<ServiceKey, string>()
-    if (now.size === 0) this.#unanswered.delete(node)
-    else this.#unanswered.set(node, now)
-    const changed = [...new Set([...before.keys(), ...now.keys()])].filter((key) => before.get(key) !== now.get(key))
+    if (reasons.size === 0) this.#unanswered.delete(node)
+    else this.#unanswered.set(node, reasons)
+    const changed = [...new Set([...before.keys(), ...reasons.keys()])].filter((key) => before.get(key) !== reasons.get(key))
     for (const service of changed) {
-      const unanswered = now.get(service)
-      // The leading space sorts it before every object, so a ServiceL2Status of the same node counts instead.
+      const unanswered = reasons.get(service)
+      // The leading space sorts this ID before every object's, so that a ServiceL2Status of the same node wins.
       this.set(` ${node} ${service}`, unanswered === undefined ? undefined : { service, node, interfaces: undefined, unanswered })
     }
     return changed
   }
 
-  /** The new state of one object, undefined when it is gone or empty. Returns the Services whose nodes changed. */
+  /** Updates one ServiceL2Status, or removes it if `view` is undefined. Returns the Services that it is or was about. */
   set(id: string, view: L2StatusView | undefined): readonly ServiceKey[] {
     const before = this.#objects.get(id)
     if (view === undefined) this.#objects.delete(id)
     else this.#objects.set(id, view)
     const services = new Set([before?.service, view?.service].filter((key) => key !== undefined))
-    for (const key of services) this.#renew(key, id, view?.service === key)
+    for (const key of services) this.#rebuildService(key, id, view?.service === key)
     return [...services]
   }
 
-  #renew(key: ServiceKey, id: string, isOfIt: boolean): void {
-    const others = (this.#ofService.get(key) ?? []).filter((each) => each !== id)
-    const ids = isOfIt ? others.concat(id).sort() : others
+  #rebuildService(key: ServiceKey, id: string, belongsToService: boolean): void {
+    const otherIds = (this.#idsByService.get(key) ?? []).filter((objectId) => objectId !== id)
+    const ids = belongsToService ? otherIds.concat(id).sort() : otherIds
     if (ids.length === 0) {
-      this.#ofService.delete(key)
+      this.#idsByService.delete(key)
       this.byService.delete(key)
       return
     }
-    this.#ofService.set(key, ids)
-    const views = ids.flatMap((each) => this.#objects.get(each) ?? [])
-    const byNode = new Map(views.map(({ service: _, ...said }) => [said.node, said]))
+    this.#idsByService.set(key, ids)
+    const views = ids.flatMap((objectId) => this.#objects.get(objectId) ?? [])
+    const byNode = new Map(views.map(({ service: _, ...announcer }) => [announcer.node, announcer]))
     const announcers = [...byNode.values()].sort((a, b) => (a.node < b.node ? -1 : 1))
     this.byService.set(key, compact(announcers))
   }

@@ -2,50 +2,51 @@ import type { Clock } from '@clarion/program/clock'
 import type { Change } from './cluster.ts'
 
 /**
- * Reports changes to all listeners: none before `begin`, each once, and all of one turn together. Without listeners they are kept.
+ * Collects changes, drops duplicates, and delivers them to all listeners as one batch in a later turn of the event loop. While
+ * there is no listener, the changes are kept.
  */
 export class Changes {
   readonly #clock: Clock
-  readonly #waiting = new Map<string, Change>()
+  readonly #pending = new Map<string, Change>()
   readonly #listeners = new Set<(changes: readonly Change[]) => void>()
-  #begun = false
-  #cancel: (() => void) | undefined
+  #isStarted = false
+  #cancelTimer: (() => void) | undefined
 
   constructor(clock: Clock) {
     this.#clock = clock
   }
 
-  /** Returns a function that stops it. */
+  /** Adds a listener, and returns a function that removes it. */
   listen(listener: (changes: readonly Change[]) => void): () => void {
     this.#listeners.add(listener)
     this.#schedule()
     return () => void this.#listeners.delete(listener)
   }
 
-  /** Earlier changes are part of the listener's first look. */
+  /** Starts collecting. Earlier changes are dropped, because a program reads all facts once after the first sync. */
   begin(): void {
-    this.#waiting.clear()
-    this.#begun = true
+    this.#pending.clear()
+    this.#isStarted = true
   }
 
   add(changes: readonly Change[]): void {
-    if (!this.#begun) return
-    for (const change of changes) this.#waiting.set(JSON.stringify(change), change)
+    if (!this.#isStarted) return
+    for (const change of changes) this.#pending.set(JSON.stringify(change), change)
     this.#schedule()
   }
 
   stop(): void {
-    this.#begun = false
-    this.#cancel?.()
+    this.#isStarted = false
+    this.#cancelTimer?.()
   }
 
   #schedule(): void {
-    if (this.#listeners.size === 0 || this.#waiting.size === 0 || this.#cancel !== undefined) return
-    this.#cancel = this.#clock.after(0, () => {
-      this.#cancel = undefined
+    if (this.#listeners.size === 0 || this.#pending.size === 0 || this.#cancelTimer !== undefined) return
+    this.#cancelTimer = this.#clock.after(0, () => {
+      this.#cancelTimer = undefined
       if (this.#listeners.size === 0) return
-      const changes = [...this.#waiting.values()]
-      this.#waiting.clear()
+      const changes = [...this.#pending.values()]
+      this.#pending.clear()
       for (const listener of [...this.#listeners]) listener(changes)
     })
   }

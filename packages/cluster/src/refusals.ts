@@ -1,41 +1,49 @@
 /**
- * Repeats the writes that the cluster has refused, until they are done or no longer wanted. No event reports that a role or a policy was
- * corrected, so the program must try. First tries never pass through here.
+ * Retries the writes that RBAC or admission has refused, until they succeed or are no longer wanted. The program has to poll,
+ * because no watch event says that a role or a policy was corrected. First tries do not pass through here.
  *
- * Writes of one kind, namespace and cause form a group, because they are likely to be allowed together. The groups take turns, with one
- * write each second. So if a policy refuses 5,000 Services of one team for ever, another team's Service still gets every second turn.
- * Each write that ends earns a few turns without a wait, so the queue empties quickly when a refusal is over.
+ * Writes with the same effect, namespace and cause form a group, because they are likely to be allowed together. A "turn" is one
+ * retry, and the groups share one regular turn per second. So if a policy refuses 5,000 Services of one team for ever, another
+ * team's Service still gets every second turn. Each write that ends earns a few immediate turns, so the queue empties quickly
+ * when a refusal is over.
  */
 import type { Effect, Outcome, ServiceKey } from '@clarion/core'
 import type { Clock } from '@clarion/program/clock'
 
-const GAP_MS = 1_000
-/** The longest wait of a write, unless more writes wait than there are turns. */
-const LONGEST_WAIT_MS = 15_000
-/** A writer that reports no outcome in this time loses its turn. The server gives a write up after 10 s. */
-const TURN_MS = 15_000
-/** A group goes before older ones for so many turns, because many refusals are brief, such as those of a starting server. */
+const TURN_INTERVAL_MS = 1_000
+/** The longest backoff of a write. It can wait longer if more writes are queued than there are turns. */
+const MAX_BACKOFF_MS = 15_000
+/** A retry that reports no outcome within this time is queued again. A write itself times out after 10 s. */
+const TURN_TIMEOUT_MS = 15_000
+/**
+ * A new group has priority over older ones for this many turns, because many refusals are brief, such as those of a starting
+ * server.
+ */
 const EARLY_TURNS = 3
 const TURNS_PER_SUCCESS = 4
-/** It is half of the allocator's writes in flight, so first tries find room. */
-const MAX_AT_ONCE = 8
+/** This is half of the allocator's limit of concurrent writes, so that retries leave room for first tries. */
+const MAX_CONCURRENT_TURNS = 8
 
 type Failure = Omit<Extract<Outcome, { done: false }>, 'done'>
 
 export interface WantedWrite {
-  /** A newer write of the same object replaces this one. */
+  /** Identifies the written object. A newer write of the same object replaces this one. */
   readonly object: string
   readonly effect: Effect['do']
   readonly service?: ServiceKey | undefined
 }
 
 interface RefusedWrite extends WantedWrite {
-  /** The first message of its cause, because later ones may differ in a port or a request's number. */
+  /**
+   * The server's first message for this write and cause. It is kept because later ones may differ in just a port or a request's
+   * number.
+   */
   readonly message: string
+  /** The effect, and the webhook, policy or reason that refused it. */
   readonly cause: string
   readonly group: Group
   readonly again: () => void
-  /** The number of writes that had ended when this one was last tried. */
+  /** `#endedCount` at this write's last try. The write gets an earned turn only if another one has ended since. */
   readonly endedBefore: number
 }
 
@@ -43,9 +51,10 @@ interface Group {
   readonly name: string
   /** The write that has waited longest comes first. */
   readonly waiting: Set<RefusedWrite>
-  /** It also counts the writes whose turn is running. */
+  /** The number of the group's writes, including those that are being retried and so are not in `waiting`. */
   size: number
   failedTurns: number
+  /** The earliest time of the group's next regular turn, in monotonic milliseconds. */
   dueAt: number
 }
 
@@ -53,7 +62,7 @@ export interface RefusalsOptions {
   readonly clock: Clock
   readonly random: () => number
   readonly log: (line: { level: 'info' | 'warn'; msg: string; effect: string; reason?: string; error?: string }) => void
-  /** A longer time between turns, for a program of which many copies run. */
+  /** Returns a longer interval between regular turns, for a program that runs on every node. */
   readonly gapMs?: (() => number) | undefined
 }
 
@@ -63,10 +72,10 @@ export class Refusals {
   readonly #groups = new Map<string, Group>()
   readonly #countsByCause = new Map<string, number>()
   /** The objects whose turn is running, each with the function that cancels its deadline. */
-  readonly #turns = new Map<string, () => void>()
-  #ended = 0
+  readonly #runningTurns = new Map<string, () => void>()
+  #endedCount = 0
   #earnedTurns = 0
-  #cancelGap: (() => void) | undefined
+  #cancelRegularTurn: (() => void) | undefined
   #isClosed = false
   #onChange = () => {}
 
@@ -88,61 +97,65 @@ export class Refusals {
   }
 
   /**
-   * Takes the outcome of every try. If it returns true, the write is repeated from here: `again` is called at its turn, and must lead
-   * to `note` or `end`. An outage does not show that a refusal is over, so a refused write stays here during one.
+   * Records the outcome of a try. Returns true if this queue will retry the write: it then calls `again`, which must lead to a
+   * call of `note` or `end`. A refused write stays queued during an outage, which does not show that the refusal is over.
    */
   note(write: WantedWrite, outcome: Outcome, again: () => void): boolean {
-    const known = this.#writes.get(write.object)
+    const existing = this.#writes.get(write.object)
     if (!outcome.done && isRefusal(outcome)) this.add(write, outcome, again)
-    else if (!outcome.done && outcome.why === 'Unavailable' && known !== undefined) this.#enqueue({ ...known, again })
+    else if (!outcome.done && outcome.why === 'Unavailable' && existing !== undefined) this.#enqueue({ ...existing, again })
     else this.end(write.object)
     return this.has(write.object)
   }
 
-  /** Repeats the write, whatever its failure is. Only the first write of each kind and cause is logged. */
+  /** Queues the write for a retry, whatever its failure is. Only the first write of each effect and cause is logged. */
   add(write: WantedWrite, { why, message }: Failure, again: () => void): void {
     const { object, effect, service } = write
-    const cause = `${effect} ${ADMISSION.exec(message)?.[0] ?? why}`
+    const cause = `${effect} ${ADMISSION_MESSAGE.exec(message)?.[0] ?? why}`
     if (!this.#countsByCause.has(cause))
       this.#options.log({ level: 'warn', msg: 'write refused, will retry', effect, reason: why, error: message })
     const name = `${cause} ${service?.split('/')[0] ?? ''}`
     const group = this.#groups.get(name) ?? { name, waiting: new Set(), size: 0, failedTurns: 0, dueAt: 0 }
     this.#groups.set(name, group)
-    const known = this.#writes.get(object)
-    this.#enqueue({ ...write, message: known?.cause === cause ? known.message : message, cause, group, again })
+    const existing = this.#writes.get(object)
+    this.#enqueue({ ...write, message: existing?.cause === cause ? existing.message : message, cause, group, again })
   }
 
-  /** The write is done, or no longer wanted. */
+  /** Removes a write that has succeeded or is no longer wanted, and resets the backoff of its group. */
   end(object: string): void {
     const write = this.#writes.get(object)
     if (write === undefined) return
     write.group.failedTurns = 0
     write.group.dueAt = 0
-    this.#ended++
-    this.#earnedTurns = Math.min(this.#earnedTurns + TURNS_PER_SUCCESS, 2 * MAX_AT_ONCE)
+    this.#endedCount++
+    this.#earnedTurns = Math.min(this.#earnedTurns + TURNS_PER_SUCCESS, 2 * MAX_CONCURRENT_TURNS)
     this.#remove(object)
     this.#schedule()
   }
 
   close(): void {
     this.#isClosed = true
-    this.#cancelGap?.()
-    for (const cancel of this.#turns.values()) cancel()
+    this.#cancelRegularTurn?.()
+    for (const cancel of this.#runningTurns.values()) cancel()
   }
 
-  /** Puts the write at the end of its group. It is counted before its former entry goes, so that its group and cause live on. */
+  /**
+   * Puts the write at the end of its group. The counts rise before its old entry is removed, which would otherwise delete an
+   * emptied group.
+   */
   #enqueue(refused: Omit<RefusedWrite, 'endedBefore'>): void {
     const { clock, random } = this.#options
     const { object, cause, group } = refused
-    const hadTurn = this.#turns.has(object)
+    const hadTurn = this.#runningTurns.has(object)
     group.size++
     this.#countsByCause.set(cause, (this.#countsByCause.get(cause) ?? 0) + 1)
     this.#remove(object)
-    const write = { ...refused, endedBefore: this.#ended }
+    const write = { ...refused, endedBefore: this.#endedCount }
     this.#writes.set(object, write)
     group.waiting.add(write)
     if (hadTurn) {
-      const waitMs = Math.min(LONGEST_WAIT_MS, GAP_MS * 2 ** ++group.failedTurns)
+      const waitMs = Math.min(MAX_BACKOFF_MS, TURN_INTERVAL_MS * 2 ** ++group.failedTurns)
+      // The jittered wait is divided by the group's size, so that each of its writes is due about once per wait.
       group.dueAt = clock.now() + (waitMs * (1 - random() / 4)) / group.size
     }
     this.#schedule()
@@ -152,14 +165,14 @@ export class Refusals {
     const write = this.#writes.get(object)
     if (write === undefined) return
     const { group, cause, effect } = write
-    this.#turns.get(object)?.()
-    this.#turns.delete(object)
+    this.#runningTurns.get(object)?.()
+    this.#runningTurns.delete(object)
     this.#writes.delete(object)
     group.waiting.delete(write)
     if (--group.size === 0) this.#groups.delete(group.name)
-    const left = (this.#countsByCause.get(cause) ?? 0) - 1
-    this.#countsByCause.set(cause, left)
-    if (left > 0) return
+    const remaining = (this.#countsByCause.get(cause) ?? 0) - 1
+    this.#countsByCause.set(cause, remaining)
+    if (remaining > 0) return
     this.#countsByCause.delete(cause)
     this.#options.log({ level: 'info', msg: 'refused writes are done or dropped', effect })
   }
@@ -167,29 +180,29 @@ export class Refusals {
   #schedule(): void {
     this.#onChange()
     if (this.#earnedTurns > 0) queueMicrotask(() => this.#spendEarnedTurns())
-    this.#awaitGap()
+    this.#scheduleRegularTurn()
   }
 
   /** A regular turn begins only when none runs, so that a webhook that hangs blocks one request at most. */
-  #awaitGap(): void {
+  #scheduleRegularTurn(): void {
     if (this.#isClosed || this.#writes.size === 0) return
     const { clock, gapMs } = this.#options
-    this.#cancelGap ??= clock.after(Math.max(GAP_MS, gapMs?.() ?? 0), () => {
-      this.#cancelGap = undefined
+    this.#cancelRegularTurn ??= clock.after(Math.max(TURN_INTERVAL_MS, gapMs?.() ?? 0), () => {
+      this.#cancelRegularTurn = undefined
       const now = clock.now()
-      if (this.#turns.size === 0) this.#beginTurn(({ group }) => group.dueAt <= now)
-      this.#awaitGap()
+      if (this.#runningTurns.size === 0) this.#beginTurn(({ group }) => group.dueAt <= now)
+      this.#scheduleRegularTurn()
     })
   }
 
   #spendEarnedTurns(): void {
-    while (!this.#isClosed && this.#earnedTurns > 0 && this.#turns.size < MAX_AT_ONCE) {
+    while (!this.#isClosed && this.#earnedTurns > 0 && this.#runningTurns.size < MAX_CONCURRENT_TURNS) {
       this.#earnedTurns--
-      if (!this.#beginTurn(({ endedBefore }) => endedBefore < this.#ended)) this.#earnedTurns = 0
+      if (!this.#beginTurn(({ endedBefore }) => endedBefore < this.#endedCount)) this.#earnedTurns = 0
     }
   }
 
-  /** Returns false if no write is due. */
+  /** Retries the first write of the most urgent group that is due. Returns false if there is none. */
   #beginTurn(isDue: (write: RefusedWrite) => boolean): boolean {
     let next: RefusedWrite | undefined
     for (const group of this.#groups.values()) {
@@ -200,24 +213,24 @@ export class Refusals {
     if (next === undefined) return false
     const write = next
     write.group.waiting.delete(write)
-    const cancelDeadline = this.#options.clock.after(TURN_MS, () => this.#enqueue(write))
-    this.#turns.set(write.object, cancelDeadline)
+    const cancelDeadline = this.#options.clock.after(TURN_TIMEOUT_MS, () => this.#enqueue(write))
+    this.#runningTurns.set(write.object, cancelDeadline)
     write.again()
     return true
   }
 }
 
 function goesBefore(a: Group, b: Group): boolean {
-  const lead = Math.min(b.failedTurns, EARLY_TURNS) - Math.min(a.failedTurns, EARLY_TURNS)
-  return lead === 0 ? a.dueAt < b.dueAt : lead > 0
+  const advantage = Math.min(b.failedTurns, EARLY_TURNS) - Math.min(a.failedTurns, EARLY_TURNS)
+  return advantage === 0 ? a.dueAt < b.dueAt : advantage > 0
 }
 
-/** The server's words for a webhook or a policy, and its name. No field of the answer has them. */
-const ADMISSION = /(?:admission webhook|failed calling webhook|ValidatingAdmissionPolicy)(?: \S+)?/
+/** Matches the API server's phrase for a webhook or a policy, with its name. The response has no structured field for that. */
+const ADMISSION_MESSAGE = /(?:admission webhook|failed calling webhook|ValidatingAdmissionPolicy)(?: \S+)?/
 
 /** Whether the message is the server's report that a webhook or a policy refused the write or failed. The server itself works then. */
 export function isFromAdmission(message: string): boolean {
-  return ADMISSION.test(message)
+  return ADMISSION_MESSAGE.test(message)
 }
 
 /** Whether RBAC, admission or a schema refused the write. `Refusals` logs such a failure, so the writer does not. */
