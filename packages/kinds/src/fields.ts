@@ -1,4 +1,4 @@
-/** Fields that several kinds have, the reading of a value by its schema, and the view of an operator's object. */
+/** The schemas of fields that several kinds share, and helpers to parse an object and to build its view. */
 import { BGP_ANNOTATIONS, type ConfigObject, POOL_ANNOTATIONS } from '@clarion/core'
 import * as z from 'zod'
 
@@ -7,7 +7,7 @@ const LABEL = '[a-z0-9](?:[-a-z0-9]*[a-z0-9])?'
 /** RFC 1123 subdomain, as the inside of a regular expression. */
 export const dnsName = `${LABEL}(?:\\.${LABEL})*`
 
-/** A name that every kind here accepts (RFC 1123 subdomain). It also becomes a file name, so no other name is accepted. */
+/** An object's name (RFC 1123 subdomain). The check is strict because folder mode uses names as file names. */
 export const objectName = z
   .string()
   .max(253)
@@ -22,7 +22,7 @@ export const dnsLabel = z
 /** Labels or annotations. */
 export const stringMap = z.record(z.string(), z.string('is not text: put the value in quotes'))
 
-/** Go reads base64 in several lines too, as `base64` writes it. */
+/** Base64 that may contain line breaks. The `base64` command writes them, and Go's decoder accepts them. */
 export const base64 = z
   .string()
   .transform((text) => text.replace(/[\r\n]/g, ''))
@@ -46,7 +46,7 @@ export const namespacedMeta = z.object({
 /** Metadata of a cluster-scoped object. */
 export const clusterMeta = namespacedMeta.omit({ namespace: true })
 
-/** An integer whose CRD says `int32`; the bounds are the field's own. */
+/** An integer with the format `int32` in the CRD, and optionally narrower bounds. */
 export function int32({ min = -(2 ** 31), max = 2 ** 31 - 1 }: { min?: number; max?: number } = {}) {
   return z.int().min(min).max(max).meta({ format: 'int32' })
 }
@@ -58,9 +58,7 @@ export function asn(min: 0 | 1) {
 
 const INT64_MAX = 2n ** 63n - 1n
 
-/**
- * An int64 as a bigint. JSON.parse makes 2^63 of 9223372036854775807, the nearest number; it is read as written.
- */
+/** An int64, parsed to a bigint. JSON.parse rounds the largest int64 up to 2^63, so that value is mapped back. */
 export const int64 = z
   .preprocess((value) => {
     if (typeof value !== 'number' || !Number.isInteger(value)) return value
@@ -68,18 +66,18 @@ export const int64 = z
   }, z.int64())
   .meta({ type: 'integer', format: 'int64' })
 
-/** One rule of a CRD in CEL; it goes into the CRD only, because the API server has checked the objects that are read. */
+/** A CEL validation rule. It only goes into the CRD, for the API server to enforce: our schemas do not evaluate it. */
 export interface CelRule {
   readonly rule: string
   readonly message: string
 }
 
-/** Metadata for `.meta()`: the rules of a field or object. */
+/** Returns the argument for zod's `.meta()` that attaches CEL rules to a field or object. */
 export function validations(...rules: readonly CelRule[]): { readonly 'x-kubernetes-validations': readonly CelRule[] } {
   return { 'x-kubernetes-validations': rules }
 }
 
-/** The rule holds from the first value on; setting a missing field is no change. */
+/** The CEL rule that forbids changing a field. Setting it for the first time is allowed. */
 export function immutable(message: string): ReturnType<typeof validations> {
   return validations({ rule: 'self == oldSelf', message })
 }
@@ -91,7 +89,7 @@ export function listMap(...keys: readonly string[]): Readonly<Record<string, unk
 
 const atomic = { 'x-kubernetes-list-type': 'atomic' }
 
-/** metav1.LabelSelector. The rules check the operators: they name the fault. */
+/** metav1.LabelSelector. Any operator passes here, because core validates it and reports a named fault. */
 export const labelSelector = z
   .object({
     matchLabels: stringMap.describe('Labels with the value each must have.').optional(),
@@ -110,7 +108,10 @@ export const labelSelector = z
   .meta({ 'x-kubernetes-map-type': 'atomic' })
   .describe('Matches what fulfils all of its conditions; an empty one matches everything.')
 
-/** Texts; a missing list is empty. (Empty defaults are ours: the CRD leaves the field as written.) */
+/**
+ * A list of strings that is parsed as empty if it is missing. The CRD gets no such default, so the stored object stays as
+ * written.
+ */
 export const texts = z.array(z.string()).default([])
 
 /** Selectors, of which any may match; a missing list is empty. */
@@ -138,13 +139,13 @@ export const condition = z.object({
   observedGeneration: int64.meta({ minimum: 0 }).describe('metadata.generation of what was judged.').optional(),
 })
 
-const fixed = (description: string) => z.string().meta(immutable('Value is immutable')).describe(description).optional()
+const immutableText = (description: string) => z.string().meta(immutable('Value is immutable')).describe(description).optional()
 
 /** The fields of a status that name its Service and node: there is one object per pair, so they never change. */
 export const announcedService = {
-  node: fixed('The node that announces.'),
-  serviceName: fixed('The Service’s name.'),
-  serviceNamespace: fixed('The Service’s namespace.'),
+  node: immutableText('The node that announces.'),
+  serviceName: immutableText('The Service’s name.'),
+  serviceNamespace: immutableText('The Service’s namespace.'),
 }
 
 /** The spec of kinds with only a status. */
@@ -160,33 +161,35 @@ interface Configured<Spec> {
   readonly spec: Spec
 }
 
-/** An object of the operator's configuration as written; the rules interpret it. Only our annotations are kept. */
+/** Builds the view of a configuration object: its uninterpreted spec, its labels, and the annotations that Clarion knows. */
 export function viewConfig<Spec>({ metadata, spec }: Configured<Spec>): ConfigObject<Spec> {
-  const ours = Object.entries(metadata.annotations).filter(
+  const knownAnnotations = Object.entries(metadata.annotations).filter(
     ([name]) => POOL_ANNOTATIONS.includes(name) || BGP_ANNOTATIONS.includes(name),
   )
-  const annotations = ours.length > 0 && { annotations: Object.fromEntries(ours) }
+  const annotations = knownAnnotations.length > 0 && { annotations: Object.fromEntries(knownAnnotations) }
   const { name, creationTimestamp: created } = metadata
   return { name, labels: new Map(Object.entries(metadata.labels)), ...annotations, ...(created && { created }), spec }
 }
 
-/** Reads a value by its kind's schema, or returns the faulty fields: three at most, never with their contents. */
+/** Parses a value by a schema, or returns a message about its first three invalid fields. It does not quote their values. */
 export function parseAs<S extends z.ZodType>(schema: S, value: unknown): { object: z.output<S> } | { invalid: string } {
   const result = schema.safeParse(value)
   if (result.success) return { object: result.data }
-  const issues = result.error.issues.map((issue) => `${fieldOf(issue.path)}: ${issue.message.replace(/^Invalid input: /, '')}`)
+  const issues = result.error.issues.map(
+    (issue) => `${formatFieldPath(issue.path)}: ${issue.message.replace(/^Invalid input: /, '')}`,
+  )
   const more = issues.length > 3 ? ` (and ${issues.length - 3} more)` : ''
   return { invalid: `${issues.slice(0, 3).join('; ')}${more}` }
 }
 
-const LONGEST_FIELD = 120
+const MAX_FIELD_PATH_LENGTH = 120
 
-function fieldOf(path: readonly PropertyKey[]): string {
+function formatFieldPath(path: readonly PropertyKey[]): string {
   const field = path.map(String).join('.') || 'the object'
-  return field.length <= LONGEST_FIELD ? field : `${field.slice(0, LONGEST_FIELD)}…`
+  return field.length <= MAX_FIELD_PATH_LENGTH ? field : `${field.slice(0, MAX_FIELD_PATH_LENGTH)}…`
 }
 
-/** The identity of a clarion.dev object. */
+/** Returns the metadata that the views of reservations and quotas share. */
 export function identityOf({ name, labels, uid, creationTimestamp, generation }: z.output<typeof clusterMeta>) {
   return {
     name,

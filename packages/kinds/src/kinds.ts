@@ -23,29 +23,34 @@ import { serviceL2StatusSchema, viewL2Status } from './metallb/service-l2-status
 import { keyParts } from './plain.ts'
 
 /**
- * Every kind that the programs read or write, by its name: its path, the schema that reads it, and its view. A kind of the same name in
- * another group (Knative's Service) is ignored.
+ * The kinds that the programs read or write, each with its API version, its schema, and the function that builds its "view", the
+ * compact form that core works on. A kind of the same name in another group, such as Knative's Service, is not meant.
  */
 export const KINDS = {
-  Service: kind('v1', 'services', serviceSchema, viewService),
-  EndpointSlice: kind('discovery.k8s.io/v1', 'endpointslices', endpointSliceSchema, viewEndpoints),
-  Node: kind('v1', 'nodes', nodeSchema, viewNode),
-  ServiceCIDR: kind('networking.k8s.io/v1', 'servicecidrs', serviceCidrSchema, viewServiceCidr),
-  Namespace: kind('v1', 'namespaces', namespaceSchema, viewNamespace),
-  Pod: kind('v1', 'pods', podSchema, viewSpeakerPod),
-  Secret: kind('v1', 'secrets', secretSchema, viewGossipSecret),
-  IPAddressPool: kind('metallb.io/v1beta1', 'ipaddresspools', ipAddressPoolSchema, viewConfig<IPAddressPoolSpec>),
-  L2Advertisement: kind('metallb.io/v1beta1', 'l2advertisements', l2AdvertisementSchema, viewConfig<L2AdvertisementSpec>),
-  BGPAdvertisement: kind('metallb.io/v1beta1', 'bgpadvertisements', bgpAdvertisementSchema, viewConfig<BGPAdvertisementSpec>),
-  BGPPeer: kind('metallb.io/v1beta2', 'bgppeers', bgpPeerSchema, viewBgpPeer),
-  BFDProfile: kind('metallb.io/v1beta1', 'bfdprofiles', bfdProfileSchema, viewBfdProfile),
-  Community: kind('metallb.io/v1beta1', 'communities', communitySchema, viewConfig<CommunitySpec>),
-  ServiceL2Status: kind('metallb.io/v1beta1', 'servicel2statuses', serviceL2StatusSchema, viewL2Status),
-  ServiceBGPStatus: kind('metallb.io/v1beta1', 'servicebgpstatuses', serviceBGPStatusSchema, ({ status }) => status),
-  ConfigurationState: kind('metallb.io/v1beta1', 'configurationstates', configurationStateSchema, viewSpeakerReport),
-  AddressClaim: kind('clarion.dev/v1alpha1', 'addressclaims', addressClaimSchema, viewClaim),
-  AddressReservation: kind('clarion.dev/v1alpha1', 'addressreservations', addressReservationSchema, viewReservation),
-  AddressQuota: kind('clarion.dev/v1alpha1', 'addressquotas', addressQuotaSchema, viewQuota),
+  Service: defineKind('v1', 'services', serviceSchema, viewService),
+  EndpointSlice: defineKind('discovery.k8s.io/v1', 'endpointslices', endpointSliceSchema, viewEndpoints),
+  Node: defineKind('v1', 'nodes', nodeSchema, viewNode),
+  ServiceCIDR: defineKind('networking.k8s.io/v1', 'servicecidrs', serviceCidrSchema, viewServiceCidr),
+  Namespace: defineKind('v1', 'namespaces', namespaceSchema, viewNamespace),
+  Pod: defineKind('v1', 'pods', podSchema, viewSpeakerPod),
+  Secret: defineKind('v1', 'secrets', secretSchema, viewGossipSecret),
+  IPAddressPool: defineKind('metallb.io/v1beta1', 'ipaddresspools', ipAddressPoolSchema, viewConfig<IPAddressPoolSpec>),
+  L2Advertisement: defineKind('metallb.io/v1beta1', 'l2advertisements', l2AdvertisementSchema, viewConfig<L2AdvertisementSpec>),
+  BGPAdvertisement: defineKind(
+    'metallb.io/v1beta1',
+    'bgpadvertisements',
+    bgpAdvertisementSchema,
+    viewConfig<BGPAdvertisementSpec>,
+  ),
+  BGPPeer: defineKind('metallb.io/v1beta2', 'bgppeers', bgpPeerSchema, viewBgpPeer),
+  BFDProfile: defineKind('metallb.io/v1beta1', 'bfdprofiles', bfdProfileSchema, viewBfdProfile),
+  Community: defineKind('metallb.io/v1beta1', 'communities', communitySchema, viewConfig<CommunitySpec>),
+  ServiceL2Status: defineKind('metallb.io/v1beta1', 'servicel2statuses', serviceL2StatusSchema, viewL2Status),
+  ServiceBGPStatus: defineKind('metallb.io/v1beta1', 'servicebgpstatuses', serviceBGPStatusSchema, ({ status }) => status),
+  ConfigurationState: defineKind('metallb.io/v1beta1', 'configurationstates', configurationStateSchema, viewSpeakerReport),
+  AddressClaim: defineKind('clarion.dev/v1alpha1', 'addressclaims', addressClaimSchema, viewClaim),
+  AddressReservation: defineKind('clarion.dev/v1alpha1', 'addressreservations', addressReservationSchema, viewReservation),
+  AddressQuota: defineKind('clarion.dev/v1alpha1', 'addressquotas', addressQuotaSchema, viewQuota),
 }
 
 export type Kind = keyof typeof KINDS
@@ -55,36 +60,36 @@ interface Invalid {
   readonly invalid: string
 }
 
-function kind<S extends z.ZodType, V, More extends readonly unknown[]>(
+function defineKind<S extends z.ZodType, V, ViewArgs extends readonly unknown[]>(
   apiVersion: string,
   plural: string,
   schema: S,
-  view: (object: z.output<S>, ...more: More) => V,
+  toView: (object: z.output<S>, ...more: ViewArgs) => V,
 ) {
   return {
     apiVersion,
     plural,
     schema,
-    /** An object from a server or a manifest, and its view; or its faults. */
-    read(value: unknown, ...more: More): { readonly object: z.output<S>; readonly view: Exclude<V, Invalid> } | Invalid {
-      const read = parseAs(schema, value)
-      if ('invalid' in read) return read
-      const made = view(read.object, ...more)
-      return isInvalid(made) ? made : { object: read.object, view: made as Exclude<V, Invalid> }
+    /** Parses a raw object and builds its view, or returns why it is invalid. */
+    read(value: unknown, ...viewArgs: ViewArgs): { readonly object: z.output<S>; readonly view: Exclude<V, Invalid> } | Invalid {
+      const parsed = parseAs(schema, value)
+      if ('invalid' in parsed) return parsed
+      const result = toView(parsed.object, ...viewArgs)
+      return isInvalid(result) ? result : { object: parsed.object, view: result as Exclude<V, Invalid> }
     },
   }
 }
 
-function isInvalid(made: unknown): made is Invalid {
-  return typeof made === 'object' && made !== null && 'invalid' in made
+function isInvalid(result: unknown): result is Invalid {
+  return typeof result === 'object' && result !== null && 'invalid' in result
 }
 
 const SCHEMAS: { readonly [K in Kind]: { readonly schema: z.ZodType<ObjectOf<K>> } } = KINDS
 
-/** Reads an object of a kind without unknown fields, or returns its faulty fields as the message of an ObjectFault. */
+/** Parses an object and drops its unknown fields, or returns a message that names the kind and the invalid fields. */
 export function parseKind<K extends Kind>(kind: K, value: unknown): { readonly object: ObjectOf<K> } | Invalid {
-  const read = parseAs<z.ZodType<ObjectOf<K>>>(SCHEMAS[kind].schema, value)
-  return 'invalid' in read ? { invalid: `${kind} ${read.invalid}` } : read
+  const parsed = parseAs<z.ZodType<ObjectOf<K>>>(SCHEMAS[kind].schema, value)
+  return 'invalid' in parsed ? { invalid: `${kind} ${parsed.invalid}` } : parsed
 }
 
 /** The path of a kind's objects at an API server: in one namespace, or in all. */
@@ -112,10 +117,9 @@ export function isBgpKind(kind: string): kind is BgpKind {
   return BGP_KINDS.some((bgpKind) => bgpKind === kind)
 }
 
-/** Kinds that a program watches. The others are only written. */
+/** The kinds that can be in the watch cache. */
 export type WatchedKind = Exclude<Kind, 'ServiceBGPStatus'>
 
-/** The kinds that each program needs. */
 export const CONTROLLER_KINDS: readonly WatchedKind[] = [
   'Service',
   'IPAddressPool',
@@ -125,7 +129,8 @@ export const CONTROLLER_KINDS: readonly WatchedKind[] = [
   'AddressQuota',
   'Namespace',
   'ServiceL2Status',
-  'Node', // for BGP: the nodes on which peers meet; and for addresses that a pool should not contain, as the next one
+  // Nodes show which BGPPeers meet on one node. Together with ServiceCIDRs, they also show IPs that a pool should not contain.
+  'Node',
   'ServiceCIDR',
   ...BGP_KINDS,
 ]
@@ -139,17 +144,20 @@ export const SPEAKER_KINDS: readonly WatchedKind[] = [
   'L2Advertisement',
 ]
 
-/** Kinds that are read, but not waited for: no address depends on them. */
+/** Whether a program waits for this kind's first list before it starts. It does not wait for kinds on which no IP depends. */
 export function isAwaited(kind: WatchedKind): boolean {
   return kind !== 'ServiceL2Status' && !isBgpKind(kind)
 }
 
-/** Kinds that a program tries to read before it starts, and does without if that fails. Speakers need the nodes. */
+/**
+ * Whether a program that watches `kinds` starts without this kind if its list fails. Nodes are advisory except for a speaker,
+ * which is recognised by its watch of EndpointSlices.
+ */
 export function isAdvisory(kind: WatchedKind, kinds: readonly WatchedKind[]): boolean {
   return kind === 'ServiceCIDR' || (kind === 'Node' && !kinds.includes('EndpointSlice'))
 }
 
-/** Kinds that may be missing in a cluster: a server without the kind has no objects of it. */
+/** The kinds that a cluster may lack. A 404 for one of them counts as an empty list. */
 export const OPTIONAL_KINDS: readonly WatchedKind[] = ['AddressReservation', 'AddressQuota', 'ServiceCIDR']
 
 export interface Collection {
@@ -161,7 +169,7 @@ export interface Collection {
 }
 
 export interface Scope {
-  /** Our namespace. */
+  /** The namespace in which Clarion is installed. */
   readonly namespace: string
   /** Label selector of the speakers' pods, as text. */
   readonly speakerSelector: string
@@ -169,7 +177,10 @@ export interface Scope {
   readonly secretName: string
 }
 
-/** The selection of a kind's objects. */
+/**
+ * Returns the path and selectors for listing and watching a kind. `servicesIn` restricts Services and their slices to one
+ * namespace.
+ */
 export function collectionOf(
   kind: WatchedKind,
   { namespace, speakerSelector, secretName }: Scope,

@@ -1,6 +1,6 @@
 import type { ServiceKey } from '@clarion/core'
 
-/** Values of JSON and YAML. A bigint is written as an integer. A null in a patch removes. */
+/** A JSON or YAML value. A bigint is written as an integer. In a patch, null removes a field. */
 export type Plain = string | number | bigint | boolean | null | readonly Plain[] | PlainObject
 export interface PlainObject {
   readonly [key: string]: Plain
@@ -10,23 +10,23 @@ export function isPlainObject(value: unknown): value is PlainObject {
   return typeof value === 'object' && value !== null && !Array.isArray(value)
 }
 
-/** The object at a path of keys, or undefined. */
+/** Returns the value at a path of keys, or undefined. */
 export function at(value: unknown, ...path: readonly string[]): unknown {
-  let here = value
+  let current = value
   for (const key of path) {
-    if (!isPlainObject(here)) return undefined
-    here = here[key]
+    if (!isPlainObject(current)) return undefined
+    current = current[key]
   }
-  return here
+  return current
 }
 
-/** The text at a path of keys, or undefined. */
+/** Returns the value at a path of keys if it is a string. */
 export function textAt(value: unknown, ...path: readonly string[]): string | undefined {
-  const found = at(value, ...path)
-  return typeof found === 'string' ? found : undefined
+  const field = at(value, ...path)
+  return typeof field === 'string' ? field : undefined
 }
 
-/** JSON merge patch, RFC 7386 section 2, as the API server applies it, on a file. */
+/** Applies a JSON merge patch (RFC 7386 §2) as the API server does, and returns a new object. */
 export function mergePatch(target: PlainObject, patch: PlainObject): PlainObject {
   const merged = new Map<string, Plain>(Object.entries(target))
   for (const [key, value] of Object.entries(patch)) {
@@ -39,20 +39,20 @@ export function mergePatch(target: PlainObject, patch: PlainObject): PlainObject
   return Object.fromEntries(merged)
 }
 
-/** `namespace/name` split. */
+/** Splits `namespace/name`. */
 export function keyParts(key: ServiceKey): { readonly namespace: string; readonly name: string } {
   const slash = key.indexOf('/')
   return { namespace: key.slice(0, slash), name: key.slice(slash + 1) }
 }
 
-const LONGEST_LABEL = 63
+const MAX_LABEL_VALUE_LENGTH = 63
 
-/** A name as a label's value: names may have 253 characters, values 63, so a long name is cut and gets a hash. */
+/** Turns a name into a label value. Names may have 253 characters but values only 63, so a long name is cut and gets a hash. */
 export function labelValue(name: string, hash: (text: string) => string): string {
-  return name.length <= LONGEST_LABEL ? name : `${name.slice(0, LONGEST_LABEL - 9)}-${hash(name).slice(0, 8)}`
+  return name.length <= MAX_LABEL_VALUE_LENGTH ? name : `${name.slice(0, MAX_LABEL_VALUE_LENGTH - 9)}-${hash(name).slice(0, 8)}`
 }
 
-/** RFC 3339 with seconds, as metav1.Time is written. */
+/** Formats milliseconds since the epoch as a metav1.Time: RFC 3339 with whole seconds. */
 export function seconds(now: number): string {
   return new Date(now).toISOString().replace(/\.\d{3}Z$/, 'Z')
 }

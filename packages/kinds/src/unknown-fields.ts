@@ -1,4 +1,7 @@
-/** Objects and fields that no program reads, or that do not do what they seem to. An API server refuses or drops them; a folder of manifests has no server. */
+/**
+ * Warns about objects and fields in manifests that no program reads, or that do not do what they seem to. An API server would
+ * refuse or prune most of them, but files have not passed one.
+ */
 import * as z from 'zod'
 import { KINDS } from './kinds.ts'
 import type { V1ServiceSpec } from './kubernetes/core-types.ts'
@@ -8,9 +11,10 @@ import { bgpPeerV1beta1Schema, isOldBgpPeer } from './metallb/bgp-peer-v1beta1.t
 import { at, isPlainObject, type Plain, textAt } from './plain.ts'
 import { didYouMean, isMistyped, unknownAnnotations } from './unknown-names.ts'
 
-const GROUPS = ['metallb.io', 'clarion.dev']
-const OPERATORS = 'MetalLB' // the MetalLB Operator's own object
-const MAX_UNKNOWN_FIELDS = 10 // of one object
+const OUR_GROUPS = ['metallb.io', 'clarion.dev']
+const METALLB_OPERATOR_KIND = 'MetalLB'
+/** The limit of the warnings in one list, so that one object cannot flood the output. */
+const MAX_UNKNOWN_FIELDS = 10
 
 /** Sentences that name the object. */
 export function unknownIn(object: Plain): readonly string[] {
@@ -27,13 +31,13 @@ export function unknownIn(object: Plain): readonly string[] {
   const annotations = textsAt('annotations')
   const texts = [
     ...unknownAnnotations({ annotations, labels: textsAt('labels') }),
-    ...(kind === 'Service' && apiVersion === 'v1' ? aboutService(object, annotations) : wrongService(apiVersion, kind)),
-    ...(GROUPS.includes(group) ? strayFields(at(object, 'metadata'), METADATA_FIELDS, 'metadata.') : []),
+    ...(kind === 'Service' && apiVersion === 'v1' ? checkService(object, annotations) : checkMistypedService(apiVersion, kind)),
+    ...(OUR_GROUPS.includes(group) ? strayFields(at(object, 'metadata'), METADATA_FIELDS, 'metadata.') : []),
   ]
-  if (!GROUPS.includes(group)) return [...wrongVersion(apiVersion, kind), ...texts].map((text) => `${name}: ${text}`)
+  if (!OUR_GROUPS.includes(group)) return [...checkApiVersion(apiVersion, kind), ...texts].map((text) => `${name}: ${text}`)
   const known = Object.entries(KINDS).filter(([, { apiVersion: kindVersion }]) => kindVersion.startsWith(`${group}/`))
   const found = known.find(([knownKind]) => knownKind === kind)
-  if (kind === OPERATORS) return []
+  if (kind === METALLB_OPERATOR_KIND) return []
   if (found === undefined) {
     return [
       `${name}: ${group} has no kind ${kind}${didYouMean(
@@ -43,27 +47,35 @@ export function unknownIn(object: Plain): readonly string[] {
     ]
   }
   const schema = isPlainObject(object) && isOldBgpPeer(object) ? bgpPeerV1beta1Schema : found[1].schema
-  const fields = unknownFields(object, schemaOf(schema), '')
-  return [...texts, ...fields, ...secretElsewhere(object)].slice(0, MAX_UNKNOWN_FIELDS).map((text) => `${name}: ${text}`)
+  const fields = unknownFields(object, jsonSchemaOf(schema), '')
+  return [...texts, ...fields, ...checkSecretNamespace(object)].slice(0, MAX_UNKNOWN_FIELDS).map((text) => `${name}: ${text}`)
 }
 
 /** Speakers read the password of a BGPPeer only in their own namespace, as MetalLB's do. */
-function secretElsewhere(peer: Plain): readonly string[] {
-  const [own, named] = [textAt(peer, 'metadata', 'namespace'), textAt(peer, 'spec', 'passwordSecret', 'namespace')]
-  return own && named && named !== own
-    ? [`field spec.passwordSecret.namespace has no effect: the Secret must be in the namespace ${own}`]
+function checkSecretNamespace(peer: Plain): readonly string[] {
+  const [peerNamespace, secretNamespace] = [
+    textAt(peer, 'metadata', 'namespace'),
+    textAt(peer, 'spec', 'passwordSecret', 'namespace'),
+  ]
+  return peerNamespace && secretNamespace && secretNamespace !== peerNamespace
+    ? [`field spec.passwordSecret.namespace has no effect: the Secret must be in the namespace ${peerNamespace}`]
     : []
 }
 
-/** One of our kinds with a group like ours; with any other group it is another project's. */
-function wrongVersion(apiVersion: string, kind: string): readonly string[] {
-  const known = Object.entries(KINDS).find(([knownKind]) => knownKind === kind)?.[1].apiVersion ?? ''
-  const isOurs = GROUPS.some((group) => known.startsWith(`${group}/`))
-  return isOurs && /^[^/]*$|^(metallb|clarion)[^/]*\//.test(apiVersion) ? [`apiVersion is ${apiVersion}: write ${known}`] : []
+/** Warns if one of our kinds has no API group, or one that begins like ours. With any other group it is another project's kind. */
+function checkApiVersion(apiVersion: string, kind: string): readonly string[] {
+  const ourVersion = Object.entries(KINDS).find(([knownKind]) => knownKind === kind)?.[1].apiVersion ?? ''
+  const isOurs = OUR_GROUPS.some((group) => ourVersion.startsWith(`${group}/`))
+  return isOurs && /^[^/]*$|^(metallb|clarion)[^/]*\//.test(apiVersion)
+    ? [`apiVersion is ${apiVersion}: write ${ourVersion}`]
+    : []
 }
 
-/** Other projects have a kind Service too, in groups with a dot. */
-function wrongService(apiVersion: string, kind: string): readonly string[] {
+/**
+ * Warns about an object that was meant as a v1 Service. Groups with a dot are skipped, because other projects have a kind Service
+ * too.
+ */
+function checkMistypedService(apiVersion: string, kind: string): readonly string[] {
   const isMeant = !apiVersion.includes('.') && isMistyped(kind, 'Service')
   return isMeant ? [`${apiVersion} has no kind ${kind}: write apiVersion v1 and kind Service`] : []
 }
@@ -74,21 +86,21 @@ const METADATA_FIELDS = [
 ]
 const PORT_FIELDS = ['name', 'protocol', 'appProtocol', 'port', 'targetPort', 'nodePort']
 
-/** A field is mistyped, or its indentation puts it into the wrong map. */
+/** Warns about the keys of a map that are not `known`. They are mistyped, or wrongly indented. */
 function strayFields(map: unknown, known: readonly string[], path: string): readonly string[] {
   return Object.keys(isPlainObject(map) ? map : {})
     .filter((name) => !known.includes(name))
     .slice(0, MAX_UNKNOWN_FIELDS)
-    .map((name) => `field ${path}${name} is unknown and has no effect${properPlace(name) || didYouMean(name, known)}`)
+    .map((name) => `field ${path}${name} is unknown and has no effect${suggestPlace(name) || didYouMean(name, known)}`)
 }
 
-function properPlace(name: string): string {
+function suggestPlace(name: string): string {
   if (name === 'annotations' || name === 'labels' || name === 'namespace') return ': it belongs into metadata'
   if (name.includes('/')) return ': it belongs into metadata.annotations or metadata.labels'
   return Object.hasOwn(SERVICE_FIELDS, name) ? ': it belongs into the spec of a Service' : ''
 }
 
-/** All fields, or this does not compile. */
+/** The fields of a Service's spec. It is a Record so that the compiler reports a missing one. */
 const SERVICE_FIELDS: Readonly<Record<keyof V1ServiceSpec, null>> = {
   allocateLoadBalancerNodePorts: null,
   clusterIP: null,
@@ -112,24 +124,27 @@ const SERVICE_FIELDS: Readonly<Record<keyof V1ServiceSpec, null>> = {
   type: null,
 }
 
-/** A field without a similar one may be of a later Kubernetes. */
-function aboutService(service: Plain, annotations: Readonly<Record<string, string>>): readonly string[] {
+/**
+ * Returns the warnings for a Service. An unknown field of its spec needs a suggestion to be reported, because it may be from a
+ * newer Kubernetes.
+ */
+function checkService(service: Plain, annotations: Readonly<Record<string, string>>): readonly string[] {
   const spec = at(service, 'spec')
   if (!isPlainObject(spec)) return []
   const names = Object.keys(SERVICE_FIELDS)
   const mistyped = Object.keys(spec).flatMap((name) => {
-    const meant = names.includes(name) ? '' : properPlace(name) || didYouMean(name, names)
-    return meant === '' ? [] : [`field spec.${name} is unknown and has no effect${meant}`]
+    const suggestion = names.includes(name) ? '' : suggestPlace(name) || didYouMean(name, names)
+    return suggestion === '' ? [] : [`field spec.${name} is unknown and has no effect${suggestion}`]
   })
   const { type, externalIPs, loadBalancerClass, loadBalancerIP } = spec
-  const written = { type, externalIPs, loadBalancerClass, annotations }
+  const fields = { type, externalIPs, loadBalancerClass, annotations }
   const ports = Array.isArray(spec.ports) ? spec.ports : []
   const stray = [
-    ...strayFields(service, [...ELSEWHERE, 'spec'], ''),
+    ...strayFields(service, [...STANDARD_TOP_FIELDS, 'spec'], ''),
     ...strayFields(at(service, 'metadata'), METADATA_FIELDS, 'metadata.'),
     ...ports.flatMap((port, i) => strayFields(port, PORT_FIELDS, `spec.ports[${i}].`)),
   ]
-  return [...stray, ...mistyped, ...serviceHints(written, (name) => hasRequest(name, annotations, loadBalancerIP))]
+  return [...stray, ...mistyped, ...serviceHints(fields, (name) => hasRequest(name, annotations, loadBalancerIP))]
 }
 
 const textsOf = (map: unknown): Readonly<Record<string, string>> =>
@@ -137,14 +152,14 @@ const textsOf = (map: unknown): Readonly<Record<string, string>> =>
 
 const JSON_SCHEMAS = new Map<z.ZodType, unknown>()
 
-/** The conversion takes milliseconds, and a file may have hundreds of objects of one kind. */
-function schemaOf(schema: z.ZodType): unknown {
+/** Converts a zod schema, with a cache: the conversion takes milliseconds, and a file may have hundreds of objects of one kind. */
+function jsonSchemaOf(schema: z.ZodType): unknown {
   if (!JSON_SCHEMAS.has(schema)) JSON_SCHEMAS.set(schema, z.toJSONSchema(schema, { io: 'input', unrepresentable: 'any' }))
   return JSON_SCHEMAS.get(schema)
 }
 
-/** Fields that only the API server reads. */
-const ELSEWHERE = ['apiVersion', 'kind', 'metadata', 'status']
+/** The top-level fields that every object may have. They are not compared with our schemas. */
+const STANDARD_TOP_FIELDS = ['apiVersion', 'kind', 'metadata', 'status']
 
 function unknownFields(value: Plain, schema: unknown, path: string): readonly string[] {
   if (Array.isArray(value)) return value.flatMap((item, i) => unknownFields(item, at(schema, 'items'), `${path}[${i}]`))
@@ -152,10 +167,10 @@ function unknownFields(value: Plain, schema: unknown, path: string): readonly st
   if (!isPlainObject(value) || !isPlainObject(properties)) return []
   const names = Object.keys(properties)
   return Object.entries(value).flatMap(([name, field]) => {
-    if (path === '' && ELSEWHERE.includes(name)) return []
-    const here = path === '' ? name : `${path}.${name}`
+    if (path === '' && STANDARD_TOP_FIELDS.includes(name)) return []
+    const fieldPath = path === '' ? name : `${path}.${name}`
     return names.includes(name)
-      ? unknownFields(field, properties[name], here)
-      : [`field ${here} is unknown and has no effect${didYouMean(name, names)}`]
+      ? unknownFields(field, properties[name], fieldPath)
+      : [`field ${fieldPath} is unknown and has no effect${didYouMean(name, names)}`]
   })
 }

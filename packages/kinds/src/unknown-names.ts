@@ -1,17 +1,17 @@
-/** Names under Clarion's and MetalLB's groups that no program reads, each with the nearest valid name. */
+/** Finds annotations with a prefix of Clarion or MetalLB that no program reads, and suggests the nearest valid name. */
 import { BGP_ANNOTATIONS, POOL_ANNOTATIONS } from '@clarion/core'
 import { printable } from '@clarion/program/printable'
 import { BACKUP } from './clarion/backup.ts'
 import { MOVE_ON_TERMINATION } from './kubernetes/service-hints.ts'
 
-/** Mistyped groups count too: metalb.io, metallb.universe.io. */
-const OURS = /^(metal+b(\.universe)?\.(io|tf|org)|clarion\.dev)\//i
+/** Matches the annotation prefixes of Clarion and MetalLB, including typos such as metalb.io and metallb.universe.io. */
+const OUR_PREFIX = /^(metal+b(\.universe)?\.(io|tf|org)|clarion\.dev)\//i
 
-const METALLB = ['loadBalancerIPs', 'address-pool', 'allow-shared-ip', 'ip-allocated-from-pool']
+const METALLB_NAMES = ['loadBalancerIPs', 'address-pool', 'allow-shared-ip', 'ip-allocated-from-pool']
 
-const ANNOTATIONS: readonly string[] = [
-  ...METALLB.map((name) => `metallb.io/${name}`),
-  ...METALLB.map((name) => `metallb.universe.tf/${name}`),
+const KNOWN_ANNOTATIONS: readonly string[] = [
+  ...METALLB_NAMES.map((name) => `metallb.io/${name}`),
+  ...METALLB_NAMES.map((name) => `metallb.universe.tf/${name}`),
   ...POOL_ANNOTATIONS,
   'clarion.dev/reservation',
   MOVE_ON_TERMINATION,
@@ -21,45 +21,48 @@ const ANNOTATIONS: readonly string[] = [
   ...BGP_ANNOTATIONS,
 ]
 
-export const isKnownAnnotation = (name: string): boolean => name === BACKUP || ANNOTATIONS.includes(name)
+export const isKnownAnnotation = (name: string): boolean => name === BACKUP || KNOWN_ANNOTATIONS.includes(name)
 
-/** The API server admits thousands of annotations on one object. Each named one costs a search and an event. */
+/** How many items of one object are named in messages. It may have thousands of annotations, and each costs a search and an event. */
 export const MAX_NAMED = 5
-const LONGEST_NAME = 100
+const MAX_NAME_LENGTH = 100
 
-interface Written {
+interface Metadata {
   readonly annotations: Readonly<Record<string, string>>
   readonly labels: Readonly<Record<string, string>>
 }
 
-/** A sentence for each of the first unknown annotations, and for each label that is meant as an annotation. */
-export function unknownAnnotations({ annotations, labels }: Written): readonly string[] {
-  const unknown = Object.keys(annotations).filter((name) => OURS.test(name) && !ANNOTATIONS.includes(name))
-  const named = unknown.slice(0, MAX_NAMED).map((name) => printable(name, LONGEST_NAME))
-  const more = unknown.length - named.length
-  const misplaced = Object.keys(labels).filter((name) => ANNOTATIONS.includes(name) && annotations[name] === undefined)
+/** Returns a warning for each of the first unknown annotations, and for each label that is meant as an annotation. */
+export function unknownAnnotations({ annotations, labels }: Metadata): readonly string[] {
+  const unknown = Object.keys(annotations).filter((name) => OUR_PREFIX.test(name) && !KNOWN_ANNOTATIONS.includes(name))
+  const named = unknown.slice(0, MAX_NAMED).map((name) => printable(name, MAX_NAME_LENGTH))
+  const omitted = unknown.length - named.length
+  const misplaced = Object.keys(labels).filter((name) => KNOWN_ANNOTATIONS.includes(name) && annotations[name] === undefined)
   return [
-    ...named.map((name) => `annotation ${name} is unknown and has no effect${didYouMean(name, ANNOTATIONS)}`),
-    ...(more > 0 ? [`further unknown annotations: ${more}`] : []),
+    ...named.map((name) => `annotation ${name} is unknown and has no effect${didYouMean(name, KNOWN_ANNOTATIONS)}`),
+    ...(omitted > 0 ? [`further unknown annotations: ${omitted}`] : []),
     ...misplaced.map((name) => `label ${name} has no effect: write it as an annotation`),
   ]
 }
 
+/** Returns a suggestion to append to a message, or an empty string if no known name is similar. */
 export function didYouMean(name: string, known: readonly string[]): string {
   const likely = likelyName(name, known)
   return likely === undefined ? '' : `: did you mean ${likely}?`
 }
 
-export const isMistyped = (name: string, meant: string): boolean => distance(plain(name), plain(meant)) <= 2
+export const isMistyped = (name: string, meant: string): boolean => distance(normalize(name), normalize(meant)) <= 2
 
 /** Undefined if none is similar. */
 function likelyName(name: string, known: readonly string[]): string | undefined {
   const [nearest] = known
-    .map((candidate) => ({ one: candidate, far: distance(plain(name), plain(candidate)) }))
+    .map((candidate) => ({ one: candidate, far: distance(normalize(name), normalize(candidate)) }))
     .sort((a, b) => a.far - b.far)
   if (nearest !== undefined && nearest.far <= 2) return nearest.one
   return (
-    known.find((candidate) => plain(candidate).startsWith(plain(name)) || plain(name).startsWith(plain(candidate))) ??
+    known.find(
+      (candidate) => normalize(candidate).startsWith(normalize(name)) || normalize(name).startsWith(normalize(candidate)),
+    ) ??
     known.find(
       (candidate) => groupOf(candidate) === groupOf(name) && wordsOf(candidate).some((word) => wordsOf(name).includes(word)),
     )
@@ -71,13 +74,14 @@ const wordsOf = (name: string): readonly string[] =>
   name
     .slice(name.indexOf('/') + 1)
     .split(/[-_.]/)
-    .filter(({ length }) => length > 3) // not ip
+    // Short words, such as "ip", would match too many names.
+    .filter(({ length }) => length > 3)
 
-const plain = (name: string): string => name.toLowerCase().replaceAll(/[-_]/g, '')
+const normalize = (name: string): string => name.toLowerCase().replaceAll(/[-_]/g, '')
 
-/** Levenshtein distance: letters to insert, remove or replace. */
+/** Returns the Levenshtein distance, or infinity if the lengths alone rule out a typo. */
 function distance(a: string, b: string): number {
-  if (Math.abs(a.length - b.length) > 2) return Number.POSITIVE_INFINITY // No caller asks how far the distant ones are.
+  if (Math.abs(a.length - b.length) > 2) return Number.POSITIVE_INFINITY
   let row = Array.from({ length: b.length + 1 }, (_, i) => i)
   for (const [i, letter] of [...a].entries()) {
     const next = [i + 1]

@@ -18,7 +18,7 @@ import { BACKUP, readBackup } from './backup.ts'
 import { readMetRequests, requestNotesAfter } from './met-requests.ts'
 import { restoreNotesAfter, withRestoreNotes } from './restored-claim.ts'
 
-/** Canonical, or one address could have two claims. */
+/** The address must be in canonical form, because two spellings would allow two claims for one IP. */
 const address = z
   .string()
   .max(45)
@@ -31,14 +31,15 @@ const address = z
   .describe('The claimed address in its canonical form, such as 192.0.2.10 or 2001:db8::a.')
 
 /**
- * The 32 hex digits of an address with colons, in CEL: the groups before `::` padded to four digits, zeros for the missing ones, then the
- * groups after it. (Two colons are added at the end so that this second part always exists.)
+ * A CEL expression for the groups of an IPv6 address before (0) or after (1) its `::`, each padded to four digits. It appends
+ * `::`, so that the second part always exists. With `omittedZeros` between them, the two parts give the 32 hex digits of the
+ * claim's name.
  */
-const half = (index: 0 | 1) =>
+const paddedGroups = (index: 0 | 1) =>
   `(self.spec.address + '::').split('::')[${index}].split(':').filter(g, g != '').map(g, ('000' + g).substring(size(g) - 1)).join('')`
-const middle = `'${'0'.repeat(32)}'.substring(4 * size(self.spec.address.split(':').filter(g, g != '')))`
+const omittedZeros = `'${'0'.repeat(32)}'.substring(4 * size(self.spec.address.split(':').filter(g, g != '')))`
 const nameIsAddress = validations({
-  rule: `self.metadata.name == (self.spec.address.contains(':') ? 'v6-' + ${half(0)} + ${middle} + ${half(1)} : 'v4-' + self.spec.address.replace('.', '-'))`,
+  rule: `self.metadata.name == (self.spec.address.contains(':') ? 'v6-' + ${paddedGroups(0)} + ${omittedZeros} + ${paddedGroups(1)} : 'v4-' + self.spec.address.replace('.', '-'))`,
   message: 'a claim is named after its address: v4-192-0-2-10, or v6- and the 32 hex digits',
 })
 
@@ -79,8 +80,8 @@ const claimStatus = z.object({
 })
 
 /**
- * clarion.dev/v1alpha1 AddressClaim: one address, one owner, written by controllers only. It has no status subresource: phase and
- * holders change together, in one compare-and-swap.
+ * clarion.dev/v1alpha1 AddressClaim, which assigns one IP to its "holders", the Services that use it. It has no status
+ * subresource, so that phase and holders change together in one compare-and-swap.
  */
 export const addressClaimSchema = z
   .object({
@@ -106,19 +107,20 @@ export const addressClaimSchema = z
 
 export type AddressClaimObject = z.output<typeof addressClaimSchema>
 
-/** A claim, or its faults: its name must be its address, because the name makes the claim unique. */
+/** Builds the view of a claim. It is invalid unless its name matches its address, because the name is what makes a claim unique. */
 export function viewClaim({ metadata, spec, status }: AddressClaimObject): ClaimView | { invalid: string } {
   const address = parseIp(spec.address)
   if (address === undefined) return { invalid: 'spec.address: is not an IP address' }
   if (metadata.name !== claimName(address))
     return { invalid: `metadata.name: the claim of ${address} is named ${claimName(address)}` }
   const backup = metadata.annotations[BACKUP]
+  // The controller writes `since` with each phase. A claim without it has lost its status in a backup.
   const isRestored = status.phase === 'Assigned' && status.since === undefined
   const phase = isRestored && spec.holders.length === 0 ? 'Resting' : status.phase
   const cooldown = phase === 'Resting' ? cooldownOf((isRestored && readBackup(backup, claimStatus)) || status) : undefined
-  const lacksText = phase === 'Assigned' && spec.holders[0]?.allHolders !== holdersText(spec.holders)
-  const lacksCopy = cooldown !== undefined && (isRestored || backup !== JSON.stringify(cooldownStatus(cooldown)))
-  const met = readMetRequests(metadata.annotations)
+  const lacksAllHolders = phase === 'Assigned' && spec.holders[0]?.allHolders !== holdersText(spec.holders)
+  const lacksCooldownCopy = cooldown !== undefined && (isRestored || backup !== JSON.stringify(cooldownStatus(cooldown)))
+  const metRequests = readMetRequests(metadata.annotations)
   const view: ClaimView = {
     address,
     pool: spec.pool,
@@ -130,12 +132,12 @@ export function viewClaim({ metadata, spec, status }: AddressClaimObject): Claim
             service: serviceKey(namespace, name),
             uid,
             ports: portTexts(ports ?? []),
-            ...(met?.[uid] && { met: met[uid] }),
+            ...(metRequests?.[uid] && { met: metRequests[uid] }),
             ...(releasing !== undefined && { releasing }),
           })),
     phase,
     cooldown,
-    ...((lacksText || lacksCopy) && { isIncomplete: true }),
+    ...((lacksAllHolders || lacksCooldownCopy) && { isIncomplete: true }),
     ...(isRestored && metadata.creationTimestamp !== undefined && { restoredAt: metadata.creationTimestamp }),
     uid: metadata.uid ?? '',
     resourceVersion: metadata.resourceVersion ?? '0',
@@ -143,7 +145,7 @@ export function viewClaim({ metadata, spec, status }: AddressClaimObject): Claim
   return withRestoreNotes(view, metadata.annotations)
 }
 
-/** A cooldown without an end is over. */
+/** Reads the cooldown from a claim's status. Without `restsUntil`, it counts as expired. */
 function cooldownOf({ since = 0, restingFor, restsUntil = 0, restored }: AddressClaimObject['status']): Cooldown {
   return {
     for: restingFor && serviceKey(restingFor.namespace, restingFor.name),
@@ -159,7 +161,6 @@ export function claimName(address: Ip): string {
   return `v6-${Array.from(ipBytes(address), (byte) => byte.toString(16).padStart(2, '0')).join('')}`
 }
 
-/** The claim to create. */
 export function claimObject(effect: ClaimAddress, now: number): PlainObject {
   const { address, pool, sharing } = effect
   const holders = [holderFor(effect)]
@@ -172,7 +173,7 @@ export function claimObject(effect: ClaimAddress, now: number): PlainObject {
   }
 }
 
-/** The merge patch for its holders; uid and resourceVersion are preconditions. A merge patch replaces the whole list. */
+/** Builds the merge patch that replaces a claim's holders, with uid and resourceVersion as preconditions. */
 export function holdersPatch(claim: ClaimView, change: ClaimChange, now: number): PlainObject {
   const { uid, resourceVersion, cooldown } = claim
   const { pool, sharing, holders, wakes } = change
@@ -182,22 +183,27 @@ export function holdersPatch(claim: ClaimView, change: ClaimChange, now: number)
     ...restoreNotesAfter(claim, change),
     ...requestNotesAfter(claim.holders, holders),
   }
-  const begins = wakes || awaitedAfter(claim, holders)?.length === 0
+  const startsAssignedPhase = wakes || awaitedAfter(claim, holders)?.length === 0
   return {
     metadata: { uid, resourceVersion, ...(Object.keys(annotations).length > 0 && { annotations }) },
     spec: { pool, sharing: sharing === undefined ? null : { ...sharing }, holders: holderObjects(holders) },
-    ...(begins && { status: { phase: 'Assigned', since: seconds(now), restingFor: null, restsUntil: null, restored: null } }),
+    ...(startsAssignedPhase && {
+      status: { phase: 'Assigned', since: seconds(now), restingFor: null, restsUntil: null, restored: null },
+    }),
   }
 }
 
-const MAX_SHOWN = 4
+const MAX_SHOWN_HOLDERS = 4
 
 function holdersText(holders: readonly { readonly namespace: string; readonly name: string }[]): string {
-  const shown = holders.slice(0, MAX_SHOWN).map(({ namespace, name }) => `${namespace}/${name}`)
-  return `${shown.join(', ')}${holders.length > MAX_SHOWN ? ` and ${holders.length - MAX_SHOWN} more` : ''}`
+  const shown = holders.slice(0, MAX_SHOWN_HOLDERS).map(({ namespace, name }) => `${namespace}/${name}`)
+  return `${shown.join(', ')}${holders.length > MAX_SHOWN_HOLDERS ? ` and ${holders.length - MAX_SHOWN_HOLDERS} more` : ''}`
 }
 
-/** A column of `kubectl get` prints one value. In the list, an earlier release that changes the holders removes the text with them. */
+/**
+ * Builds `spec.holders`. The first entry gets the summary `allHolders`, because a column of `kubectl get` prints only one value.
+ * The summary is inside the list so that it cannot go stale: an older release that rewrites the holders drops it.
+ */
 function holderObjects(holders: readonly Holder[]): readonly PlainObject[] {
   const [first, ...others] = holders.map(holderObject)
   const allHolders = holdersText(holders.map(({ service }) => keyParts(service)))
@@ -205,30 +211,33 @@ function holderObjects(holders: readonly Holder[]): readonly PlainObject[] {
 }
 
 function holderObject({ service, uid, ports, releasing }: Holder): PlainObject {
-  const apart = ports.map((text) => {
+  const portObjects = ports.map((text) => {
     const [protocol = '', port = ''] = text.split('/')
     return { protocol, port: Number(port) }
   })
   return {
     ...keyParts(service),
     uid,
-    ...(apart.length > 0 && { ports: apart }),
+    ...(portObjects.length > 0 && { ports: portObjects }),
     ...(releasing !== undefined && { releasing }),
   }
 }
 
-/** The merge patch that marks it and its holder; uid and resourceVersion are preconditions. */
+/** Builds the merge patch that sets the phase Releasing and marks the holder, with uid and resourceVersion as preconditions. */
 export function releasingPatch({ holders }: ClaimView, effect: MarkReleasing, now: number): PlainObject {
   const { claimUid, resourceVersion, onlyIfAt } = effect
-  const marked = onlyIfAt && holderObjects(holders.map((holder) => ({ ...holder, releasing: onlyIfAt.resourceVersion })))
+  const markedHolders = onlyIfAt && holderObjects(holders.map((holder) => ({ ...holder, releasing: onlyIfAt.resourceVersion })))
   return {
     metadata: { uid: claimUid, resourceVersion },
-    ...(marked && { spec: { holders: marked } }),
+    ...(markedHolders && { spec: { holders: markedHolders } }),
     status: { phase: 'Releasing', since: seconds(now) },
   }
 }
 
-/** The merge patch that starts its cooldown; uid and resourceVersion are preconditions. Services that could share it before may get it back. */
+/**
+ * Builds the merge patch that starts a claim's cooldown, with uid and resourceVersion as preconditions. It keeps `spec.sharing`,
+ * so that Services that could share the IP before may get it back.
+ */
 export function cooldownPatch(claim: ClaimView, { cooldown }: StartCooldown, now: number): PlainObject {
   return startCooldownPatch(claim, { ...cooldown, since: now })
 }

@@ -16,15 +16,18 @@ import { BACKUP, readBackup } from './backup.ts'
 import { NETBOX_REPORT, readNetBoxReport } from './netbox-report.ts'
 
 const atomic = { 'x-kubernetes-list-type': 'atomic' }
-const LONGEST_RANGE = 95 // two IPv6 addresses of 45 characters, a dash, spaces
+const MAX_RANGE_LENGTH = 95 // two IPv6 addresses of 45 characters, a dash, spaces
 export const MAX_RESERVED_ADDRESSES = 256
 const MAX_ENTRIES = 64
-const MAX_CHOSEN = 16
+const MAX_CHOSEN_PER_FAMILY = 16
 
-/** The controller checks the rest: a reversed range, for example, is not noticed here. */
+/**
+ * One entry of `spec.addresses`. The CEL rule checks only the syntax, and leaves errors such as a reversed range to the
+ * controller.
+ */
 const addressEntry = z
   .string()
-  .max(LONGEST_RANGE)
+  .max(MAX_RANGE_LENGTH)
   .meta(
     validations({
       rule: `self.contains('-') ? self.split('-').all(end, isIP(end.trim())) : isIP(self) || isCIDR(self)`,
@@ -50,8 +53,8 @@ const allowEntry = z
 const fromPool = z
   .object({
     pool: z.string().min(1).max(253).describe('An IPAddressPool.'),
-    ipv4: int32({ min: 0, max: MAX_CHOSEN }).describe('How many IPv4 addresses.').optional(),
-    ipv6: int32({ min: 0, max: MAX_CHOSEN }).describe('How many IPv6 addresses.').optional(),
+    ipv4: int32({ min: 0, max: MAX_CHOSEN_PER_FAMILY }).describe('How many IPv4 addresses.').optional(),
+    ipv6: int32({ min: 0, max: MAX_CHOSEN_PER_FAMILY }).describe('How many IPv6 addresses.').optional(),
   })
   .meta(
     validations(
@@ -117,7 +120,8 @@ export const addressReservationSchema = z
           .meta(atomic)
           .describe('Services that get an address of the reservation without a request.')
           .optional(),
-        // This is no entry of autoBind without a name, because earlier releases could not read such a reservation after a rollback.
+        // This is a field of its own, and not a nameless entry of autoBind, which older releases could not parse after a
+        // rollback.
         autoBindNamespaces: z
           .array(dnsLabel)
           .max(MAX_ENTRIES)
@@ -143,22 +147,25 @@ export const addressReservationSchema = z
 
 export type AddressReservationObject = z.output<typeof addressReservationSchema>
 
-/** Its status belongs to the controller; only the chosen addresses are read from it. */
+/**
+ * Builds the view of a reservation. From the status it takes only `chosen`, the IPs that the controller has picked for
+ * `fromPool`.
+ */
 export function viewReservation({ metadata, spec, status }: AddressReservationObject): ReservationView {
   const chosen = status?.chosen.length ? status.chosen : restoredChoice({ metadata, spec })
   const netbox = readNetBoxReport(metadata.annotations[NETBOX_REPORT])
   return { ...identityOf(metadata), spec, chosen, ...(netbox && { netbox }) }
 }
 
-/** The annotation that keeps a choice in backups. */
+/** Returns the value of the annotation that preserves the chosen IPs in backups, which drop the status. */
 export function choiceBackup({ name, spec }: Pick<ReservationView, 'name' | 'spec'>, chosen: readonly string[]): string {
   return JSON.stringify({ reservation: name, fromPool: spec.fromPool, chosen })
 }
 
-const choice = z.object({ chosen: z.array(z.string()).max(2 * MAX_CHOSEN) })
+const choiceBackupSchema = z.object({ chosen: z.array(z.string()).max(2 * MAX_CHOSEN_PER_FAMILY) })
 
-/** A copy of the object with another name or another fromPool chooses again. */
+/** Reads the chosen IPs from the backup annotation. It is ignored if the name or `fromPool` differs, as in a copied manifest. */
 function restoredChoice({ metadata: { name, annotations }, spec }: AddressReservationObject): readonly string[] {
-  const chosen = readBackup(annotations[BACKUP], choice)?.chosen ?? []
+  const chosen = readBackup(annotations[BACKUP], choiceBackupSchema)?.chosen ?? []
   return annotations[BACKUP] === choiceBackup({ name, spec }, chosen) ? chosen : []
 }

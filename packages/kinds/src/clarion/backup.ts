@@ -1,6 +1,7 @@
 /**
- * Backup tools drop every status and give new uids. So whatever stands in a status and cannot be computed again has a copy in an annotation,
- * as JSON. The annotations have a group of their own, because earlier releases warn of unknown names under clarion.dev/.
+ * Backup tools drop every status and assign new uids. So each part of a status that cannot be recomputed is copied into an
+ * annotation, as JSON. These annotations use the prefix status.clarion.dev, because older releases warn about unknown names under
+ * clarion.dev.
  */
 
 import { isSaidToBeRestored, type ServiceView } from '@clarion/core'
@@ -8,20 +9,21 @@ import { type Ip, parseIp } from '@clarion/inet'
 import * as z from 'zod'
 import { at, isPlainObject, type PlainObject } from '../plain.ts'
 
-/** On a Service, an AddressReservation and an AddressClaim. */
+/** The annotation with the copy of a Service's IPs, a reservation's chosen IPs, or a claim's cooldown. */
 export const BACKUP = 'status.clarion.dev/backup'
 
-const LONGEST_BACKUP = 4_096 // characters: the largest choice of a reservation has 1,500
-/** Kubernetes allows no more for all annotations of an object. */
+/** The longest real value, for a reservation with all the IPs that it can choose, has about 1,500 characters. */
+const MAX_BACKUP_LENGTH = 4_096
+/** Kubernetes' limit for the total size of an object's annotations. */
 export const LONGEST_ANNOTATION = 256 * 1_024
 
-/** Users can write the annotation. One that does not fit the schema counts as none. */
+/** Parses a JSON annotation. Users can write anything there, so one that is too long or does not fit the schema is ignored. */
 export function readBackup<S extends z.ZodType>(
   text: string | undefined,
   schema: S,
-  longest = LONGEST_BACKUP,
+  maxLength = MAX_BACKUP_LENGTH,
 ): z.output<S> | undefined {
-  if (text === undefined || text.length > longest) return undefined
+  if (text === undefined || text.length > maxLength) return undefined
   try {
     return schema.safeParse(JSON.parse(text)).data
   } catch {
@@ -30,47 +32,53 @@ export function readBackup<S extends z.ZodType>(
 }
 
 /**
- * Nothing in it changes when the Service is created again, so a file that was exported with it stays true. Another name shows that the
- * Service is only a copy. Release 0.4 also wrote the uid.
+ * The backup annotation of a Service. It has nothing that changes when the Service is recreated, so an exported manifest stays
+ * correct. `service` exposes a manifest that was copied to another name. `uid` was written by release 0.4.
  */
-const serviceBackup = z.object({ service: z.string(), uid: z.string().optional(), ips: z.array(z.string()).max(2) })
+const serviceBackupSchema = z.object({ service: z.string(), uid: z.string().optional(), ips: z.array(z.string()).max(2) })
 
 const backupOf = ({ key }: ServiceView, ips: readonly Ip[]): PlainObject => ({ service: key, ips })
 
-/** Adds to the view of a Service what its annotation says. */
-export function withBackup(view: ServiceView, text: string | undefined): ServiceView {
-  if (!view.isLoadBalancer) return view
-  const backup = view.ips.length === 0 ? readBackup(text, serviceBackup) : undefined
-  if (backup !== undefined && isRestored(view, backup))
-    return { ...view, formerIps: backup.ips.flatMap((ip) => parseIp(ip) ?? []) }
-  return text === JSON.stringify(backupOf(view, view.ips)) ? view : { ...view, lacksBackup: true }
+/**
+ * Evaluates a Service's backup annotation: sets `formerIps` if the Service was restored, or `lacksBackup` if the annotation is
+ * outdated.
+ */
+export function withBackup(service: ServiceView, text: string | undefined): ServiceView {
+  if (!service.isLoadBalancer) return service
+  const backup = service.ips.length === 0 ? readBackup(text, serviceBackupSchema) : undefined
+  if (backup !== undefined && isRestored(service, backup))
+    return { ...service, formerIps: backup.ips.flatMap((ip) => parseIp(ip) ?? []) }
+  return text === JSON.stringify(backupOf(service, service.ips)) ? service : { ...service, lacksBackup: true }
 }
 
-/** A Service without an address in its annotation may also be one that simply waits. Its condition tells them apart. */
-function isRestored({ key, uid, assignedCondition }: ServiceView, backup: z.output<typeof serviceBackup>): boolean {
+/**
+ * Whether a Service without an IP comes from a backup. If the annotation has no IP either, it may just be pending, which its
+ * condition shows.
+ */
+function isRestored({ key, uid, assignedCondition }: ServiceView, backup: z.output<typeof serviceBackupSchema>): boolean {
   if (backup.service !== key || backup.uid === uid) return false
   return backup.ips.length > 0 || assignedCondition === undefined || isSaidToBeRestored(assignedCondition)
 }
 
 /**
- * Whether a write after which the Service shows `ips` carries the annotation: the first write does, and each change of the addresses.
- * The Service belongs to another program, which may have removed or changed the annotation on purpose.
+ * Whether the write that gives the Service these `ips` should include the backup annotation. The first write does, and each
+ * change of the IPs. Other writes do not repair it, because the Service's owner may have removed or changed it on purpose.
  */
-export function isBackupDue({ isLoadBalancer, assignedCondition, ips: shown }: ServiceView, ips: readonly Ip[]): boolean {
-  return !isLoadBalancer || assignedCondition === undefined || shown.join() !== ips.join()
+export function isBackupDue({ isLoadBalancer, assignedCondition, ips: currentIps }: ServiceView, ips: readonly Ip[]): boolean {
+  return !isLoadBalancer || assignedCondition === undefined || currentIps.join() !== ips.join()
 }
 
-/** Adds the annotation to the patch of a Service that will show `ips`. A restored Service keeps the former one until it has an address. */
-export function withBackupPatch(patch: PlainObject, view: ServiceView, ips: readonly Ip[]): PlainObject {
-  if (view.formerIps !== undefined && ips.length === 0) return patch
+/** Adds the backup annotation for `ips` to a Service's patch. A restored Service keeps its old annotation until it has an IP. */
+export function withBackupPatch(patch: PlainObject, service: ServiceView, ips: readonly Ip[]): PlainObject {
+  if (service.formerIps !== undefined && ips.length === 0) return patch
   const annotations = {
-    ...partAt(patch, 'metadata', 'annotations'),
-    [BACKUP]: view.isLoadBalancer ? JSON.stringify(backupOf(view, ips)) : null,
+    ...objectAt(patch, 'metadata', 'annotations'),
+    [BACKUP]: service.isLoadBalancer ? JSON.stringify(backupOf(service, ips)) : null,
   }
-  return { ...patch, metadata: { ...partAt(patch, 'metadata'), annotations } }
+  return { ...patch, metadata: { ...objectAt(patch, 'metadata'), annotations } }
 }
 
-function partAt(object: PlainObject, ...path: readonly string[]): PlainObject {
+function objectAt(object: PlainObject, ...path: readonly string[]): PlainObject {
   const part = at(object, ...path)
   return isPlainObject(part) ? part : {}
 }

@@ -16,13 +16,13 @@ import { l2AdvertisementSchema } from '../metallb/l2-advertisement.ts'
 import type { PlainObject } from '../plain.ts'
 
 export const KEPT_CONFIG_NAME = 'clarion-kept-configuration'
-const KEY = 'objects.json'
+const OBJECTS_KEY = 'objects.json'
 /** The names of the BGPPeers that existed before the upgrade to a Clarion with BGP, one on each line. Earlier versions lack the key. */
 export const DORMANT_PEERS = 'dormant-peers'
-/** An API server takes 1 MiB at most. */
-const LONGEST = 900_000 // characters
+/** Leaves room below the 1 MiB that a ConfigMap can hold. */
+const MAX_JSON_LENGTH = 900_000 // characters
 
-const storedBgp = z.object({
+const storedBgpSchema = z.object({
   advertisements: z.array(bgpAdvertisementSchema),
   peers: z.array(bgpPeerSchema),
   bfdProfiles: z.array(bfdProfileSchema),
@@ -32,22 +32,23 @@ const storedBgp = z.object({
   keptKinds: z.array(z.enum(BGP_KINDS)).optional(),
 })
 
-const stored = z.object({
+const storedSchema = z.object({
   pools: z.array(ipAddressPoolSchema),
   l2Advertisements: z.array(l2AdvertisementSchema),
-  bgp: storedBgp.optional().catch(undefined),
+  bgp: storedBgpSchema.optional().catch(undefined),
 })
 
+/** Builds the ConfigMap. If the configuration is too long, the BGP objects are left out. If it still is, its length is returned. */
 export function keptConfigObject(
   { pools, l2Advertisements, bgp, keptBgpKinds }: ConfigObjects,
   namespace: string,
 ): PlainObject | { tooLong: number } {
-  const layer2 = { pools: pools.map(written), l2Advertisements: l2Advertisements.map(written) }
-  const whole = JSON.stringify({ ...layer2, bgp: bgp && { ...writeBgp(bgp), keptKinds: keptBgpKinds } })
-  const text = whole.length > LONGEST ? JSON.stringify(layer2) : whole
-  if (text.length > LONGEST) return { tooLong: text.length }
+  const layer2 = { pools: pools.map(toStoredObject), l2Advertisements: l2Advertisements.map(toStoredObject) }
+  const withBgp = JSON.stringify({ ...layer2, bgp: bgp && { ...writeBgp(bgp), keptKinds: keptBgpKinds } })
+  const text = withBgp.length > MAX_JSON_LENGTH ? JSON.stringify(layer2) : withBgp
+  if (text.length > MAX_JSON_LENGTH) return { tooLong: text.length }
   const metadata = { name: KEPT_CONFIG_NAME, namespace, labels: { app: 'metallb' } }
-  return { apiVersion: 'v1', kind: 'ConfigMap', metadata, data: { [KEY]: text } }
+  return { apiVersion: 'v1', kind: 'ConfigMap', metadata, data: { [OBJECTS_KEY]: text } }
 }
 
 export function readKeptConfig(text: unknown): { readonly objects: ConfigObjects } | { readonly invalid: string } {
@@ -55,11 +56,11 @@ export function readKeptConfig(text: unknown): { readonly objects: ConfigObjects
   try {
     value = JSON.parse(String(text))
   } catch {
-    return { invalid: `data.${KEY} is no JSON` }
+    return { invalid: `data.${OBJECTS_KEY} is no JSON` }
   }
-  const read = parseAs(stored, value)
-  if ('invalid' in read) return read
-  const { pools, l2Advertisements, bgp } = read.object
+  const parsed = parseAs(storedSchema, value)
+  if ('invalid' in parsed) return parsed
+  const { pools, l2Advertisements, bgp } = parsed.object
   return {
     objects: {
       pools: pools.map(viewConfig),
@@ -70,22 +71,22 @@ export function readKeptConfig(text: unknown): { readonly objects: ConfigObjects
   }
 }
 
-const written = ({ name, labels, annotations, spec }: ConfigObject<object>) => ({
+const toStoredObject = ({ name, labels, annotations, spec }: ConfigObject<object>) => ({
   metadata: { name, labels: Object.fromEntries(labels), annotations },
   spec,
 })
 
 function writeBgp({ advertisements, peers, bfdProfiles, communities }: BgpObjects): object {
   return {
-    advertisements: advertisements.map(written),
-    peers: peers.map(({ spec: { password, passwordNotKept, ...spec }, ...peer }) => written({ ...peer, spec })),
-    bfdProfiles: bfdProfiles.map(written),
-    communities: communities.map(written),
+    advertisements: advertisements.map(toStoredObject),
+    peers: peers.map(({ spec: { password, passwordNotKept, ...spec }, ...peer }) => toStoredObject({ ...peer, spec })),
+    bfdProfiles: bfdProfiles.map(toStoredObject),
+    communities: communities.map(toStoredObject),
     signedPeers: peers.filter(({ spec }) => spec.password || spec.passwordNotKept).map(({ name }) => name),
   }
 }
 
-function readBgp({ advertisements, peers, bfdProfiles, communities, signedPeers }: z.output<typeof storedBgp>): BgpObjects {
+function readBgp({ advertisements, peers, bfdProfiles, communities, signedPeers }: z.output<typeof storedBgpSchema>): BgpObjects {
   return {
     advertisements: advertisements.map(viewConfig),
     peers: peers

@@ -9,17 +9,20 @@ import * as z from 'zod'
 import type { PlainObject } from '../plain.ts'
 import { LONGEST_ANNOTATION, readBackup } from './backup.ts'
 
-const REQUESTS = 'status.clarion.dev/requests'
+const REQUESTS_ANNOTATION = 'status.clarion.dev/requests'
 
 const schema = z.record(z.string(), z.object({ pool: z.string().optional(), reservation: z.string().optional() }))
 
 export function readMetRequests(annotations: Readonly<Record<string, string>>): Readonly<Record<string, MetRequest>> | undefined {
-  return readBackup(annotations[REQUESTS], schema, LONGEST_ANNOTATION)
+  return readBackup(annotations[REQUESTS_ANNOTATION], schema, LONGEST_ANNOTATION)
 }
 
-/** The annotations that change with the holders, as part of a merge patch. */
-export function requestNotesAfter(before: readonly Holder[], holders: readonly Holder[]): PlainObject {
+/**
+ * Returns the annotations for a merge patch that changes the holders. Null removes the annotation when no holder needs it any
+ * more.
+ */
+export function requestNotesAfter(oldHolders: readonly Holder[], holders: readonly Holder[]): PlainObject {
   const records = holders.flatMap(({ uid, met }) => (met === undefined ? [] : [[uid, met]]))
-  if (records.length > 0) return { [REQUESTS]: JSON.stringify(Object.fromEntries(records)) }
-  return before.some(({ met }) => met !== undefined) ? { [REQUESTS]: null } : {}
+  if (records.length > 0) return { [REQUESTS_ANNOTATION]: JSON.stringify(Object.fromEntries(records)) }
+  return oldHolders.some(({ met }) => met !== undefined) ? { [REQUESTS_ANNOTATION]: null } : {}
 }

@@ -22,7 +22,7 @@ import * as z from 'zod'
 
 export const NETBOX_REPORT = 'status.clarion.dev/netbox'
 
-const report = z.object({
+const reportSchema = z.object({
   pool: z.string(),
   lastPass: z.iso.datetime().transform(Date.parse).optional(),
   failure: z.string().optional(),
@@ -40,17 +40,17 @@ const report = z.object({
 /** An annotation that does not fit the schema counts as none. */
 export function readNetBoxReport(text: string | undefined): NetBoxReport | undefined {
   try {
-    return text === undefined ? undefined : report.safeParse(JSON.parse(text)).data
+    return text === undefined ? undefined : reportSchema.safeParse(JSON.parse(text)).data
   } catch {
     return undefined
   }
 }
 
-export function netBoxReportText(written: NetBoxReport): string {
-  const { pool, lastPass, failure, conflictCount, conflicts, closed, seen } = written
+export function netBoxReportText(report: NetBoxReport): string {
+  const { pool, lastPass, failure, conflictCount, conflicts, closed, seen } = report
   const time = lastPass === undefined ? undefined : new Date(lastPass).toISOString()
-  const [kept, otherClusters] = [written.kept, written.otherClusters].map(unlessEmpty)
-  const [foreign, blocked, refills] = [written.foreign, written.blocked, written.refills].map(unlessEmpty)
+  const [kept, otherClusters] = [report.kept, report.otherClusters].map(unlessEmpty)
+  const [foreign, blocked, refills] = [report.foreign, report.blocked, report.refills].map(unlessEmpty)
   const lists = { closed, kept, foreign, blocked, seen, refills }
   return JSON.stringify({ pool, lastPass: time, failure, conflictCount, conflicts, ...lists, otherClusters })
 }

@@ -5,9 +5,15 @@ import * as z from 'zod'
 import type { PlainObject } from '../plain.ts'
 import { LONGEST_ANNOTATION, readBackup } from './backup.ts'
 
-/** `clarion restore` writes `overrides`. With each handover the controller notes which holders it still awaits. */
+/**
+ * The annotation with `ClaimView.overrides`, which `clarion restore` writes, and `ClaimView.awaited`, which the controller
+ * updates whenever a restored Service takes its place in the claim.
+ */
 export const RESTORE = 'status.clarion.dev/restore'
-/** `clarion restore --move` writes it, and the controller removes it. */
+/**
+ * The annotation that orders an IP back to its former Services. `clarion restore --move` writes it, and the controller removes
+ * it.
+ */
 export const MOVE = 'status.clarion.dev/move'
 
 const names = z.array(z.string())
@@ -20,20 +26,21 @@ const moveSchema = z.object({
   overrides: names,
 })
 
+/** Adds the contents of the annotations MOVE and RESTORE to a claim's view. */
 export function withRestoreNotes(claim: ClaimView, annotations: Readonly<Record<string, string>>): ClaimView {
   const move = readBackup(annotations[MOVE], moveSchema, LONGEST_ANNOTATION)
-  const moved = move === undefined ? claim : withMove(claim, move)
+  const claimWithMove = move === undefined ? claim : withMove(claim, move)
   const note = readBackup(annotations[RESTORE], restoreSchema, LONGEST_ANNOTATION)
   // Another uid shows that a backup tool has copied the note of an earlier restore.
-  if (note === undefined || (note.claimUid ?? claim.uid) !== claim.uid) return moved
-  return { ...moved, awaited: note.awaited, overrides: note.overrides }
+  if (note === undefined || (note.claimUid ?? claim.uid) !== claim.uid) return claimWithMove
+  return { ...claimWithMove, awaited: note.awaited, overrides: note.overrides }
 }
 
 export function moveText({ at, to, evicts, overrides }: Move): string {
   return JSON.stringify({ at: new Date(at).toISOString(), to: Object.fromEntries(to), evicts, overrides })
 }
 
-/** The annotations that change with the holders, as part of a merge patch. */
+/** Returns the annotations RESTORE and MOVE for a merge patch that changes a claim's holders. */
 export function restoreNotesAfter(claim: ClaimView, { holders, remainingMove: move, wakes }: ClaimChange): PlainObject {
   const awaited = wakes && claim.overrides !== undefined ? [] : awaitedAfter(claim, holders)
   return {

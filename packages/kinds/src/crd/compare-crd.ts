@@ -1,8 +1,8 @@
 import { isPlainObject, type Plain, type PlainObject } from '../plain.ts'
 
 /**
- * The effect of applying our CRD over the one in the cluster. `same`: at most descriptions change. `ours-newer`: objects keep every field.
- * `unknownFields`: objects would lose these, so it needs a confirmation.
+ * The effect of applying our CRD over the installed one. With `same`, at most descriptions change. With `ours-newer`, objects
+ * keep every field. `unknownFields` lists what our CRD lacks and objects would lose, so the user must confirm that.
  */
 export type CrdComparison = 'same' | 'ours-newer' | { readonly unknownFields: readonly string[] }
 
@@ -12,21 +12,22 @@ export type CrdComparison = 'same' | 'ours-newer' | { readonly unknownFields: re
  * belongs to the installation of the webhook.
  */
 export function compareCrd(inCluster: PlainObject, ours: PlainObject): CrdComparison {
-  const known = versionsOf(ours)
+  const ourVersions = versionsOf(ours)
   const unknownFields = [...versionsOf(inCluster)].flatMap(([name, version]) => {
-    const own = known.get(name)
-    return own === undefined ? [name] : unknownIn(schemaOf(version), schemaOf(own), `${name} `)
+    const ourVersion = ourVersions.get(name)
+    return ourVersion === undefined ? [name] : findUnknownFields(schemaOf(version), schemaOf(ourVersion), `${name} `)
   })
   if (unknownFields.length > 0) return { unknownFields }
-  return essence(inCluster) === essence(ours) ? 'same' : 'ours-newer'
+  return fingerprintOf(inCluster) === fingerprintOf(ours) ? 'same' : 'ours-newer'
 }
 
-/** Whether an object has a value in a field of `unknownFields`, which is given without its version. */
+/** Whether an object uses a field. `field` is an entry of `unknownFields` without the leading version. */
 export function usesField(object: unknown, field: string): boolean {
-  const [path = '', ...value] = field.split('=')
+  const [path = '', ...valueParts] = field.split('=')
+  // `spec.peers[].name` has the steps `spec`, `peers`, `[]` and `name`. The step `{}` means all values of a map.
   const steps = path.match(/\[\]|\{\}|[^.[{]+/g) ?? []
-  const found = steps.reduce<readonly unknown[]>((values, step) => values.flatMap((parent) => valuesIn(parent, step)), [object])
-  return value.length === 0 ? found.length > 0 : found.some((actual) => String(actual) === value.join('='))
+  const matches = steps.reduce<readonly unknown[]>((values, step) => values.flatMap((parent) => valuesIn(parent, step)), [object])
+  return valueParts.length === 0 ? matches.length > 0 : matches.some((actual) => String(actual) === valueParts.join('='))
 }
 
 function valuesIn(parent: unknown, step: string): readonly unknown[] {
@@ -46,28 +47,30 @@ function schemaOf(version: PlainObject): PlainObject {
   return objectAt(objectAt(version, 'schema'), 'openAPIV3Schema')
 }
 
-/** The fields of a schema that the other one does not have; a field's name may follow `path`. */
-function unknownIn(theirs: PlainObject, ours: PlainObject, path: string): readonly string[] {
-  const here = path.replace(/\.$/, '').trim()
-  const open = 'x-kubernetes-preserve-unknown-fields'
-  if (theirs[open] === true) return ours[open] === true ? [] : [`${path}*`]
-  if (theirs.type !== ours.type) return [here]
+/** Lists the fields of `theirs` that `ours` lacks or has with another type. `path` is their prefix, and ends in a dot or a space. */
+function findUnknownFields(theirs: PlainObject, ours: PlainObject, path: string): readonly string[] {
+  const fieldPath = path.replace(/\.$/, '').trim()
+  const preserveUnknown = 'x-kubernetes-preserve-unknown-fields'
+  if (theirs[preserveUnknown] === true) return ours[preserveUnknown] === true ? [] : [`${path}*`]
+  if (theirs.type !== ours.type) return [fieldPath]
   const fields = Object.entries(objectAt(theirs, 'properties')).flatMap(([name, field]) => {
-    const own = objectAt(ours, 'properties')[name]
-    return isPlainObject(own) && isPlainObject(field) ? unknownIn(field, own, `${path}${name}.`) : [`${path}${name}`]
+    const ourField = objectAt(ours, 'properties')[name]
+    return isPlainObject(ourField) && isPlainObject(field)
+      ? findUnknownFields(field, ourField, `${path}${name}.`)
+      : [`${path}${name}`]
   })
   return [
     ...fields,
-    ...inside(theirs.items, ours.items, `${here}[]`),
-    ...inside(theirs.additionalProperties, ours.additionalProperties, `${here}{}`),
-    ...unknownValues(theirs.enum, ours.enum).map((value) => `${here}=${String(value)}`),
+    ...findUnknownInElements(theirs.items, ours.items, `${fieldPath}[]`),
+    ...findUnknownInElements(theirs.additionalProperties, ours.additionalProperties, `${fieldPath}{}`),
+    ...unknownValues(theirs.enum, ours.enum).map((value) => `${fieldPath}=${String(value)}`),
   ]
 }
 
-function inside(theirs: Plain | undefined, ours: Plain | undefined, path: string): readonly string[] {
+function findUnknownInElements(theirs: Plain | undefined, ours: Plain | undefined, path: string): readonly string[] {
   if (theirs === undefined || theirs === false) return []
   if (!isPlainObject(ours)) return [path]
-  return isPlainObject(theirs) ? unknownIn(theirs, ours, `${path}.`) : [path]
+  return isPlainObject(theirs) ? findUnknownFields(theirs, ours, `${path}.`) : [path]
 }
 
 function unknownValues(theirs: Plain | undefined, ours: Plain | undefined): readonly Plain[] {
@@ -75,8 +78,8 @@ function unknownValues(theirs: Plain | undefined, ours: Plain | undefined): read
   return Array.isArray(theirs) ? theirs.filter((value) => !ours.includes(value)) : []
 }
 
-/** Everything that has an effect, in one text, in a fixed order. */
-function essence(crd: PlainObject): string {
+/** Serializes a CRD for comparison, without descriptions and in a fixed order. */
+function fingerprintOf(crd: PlainObject): string {
   const { group, scope, names } = objectAt(crd, 'spec')
   const versions = [...versionsOf(crd)].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, version]) => version)
   return JSON.stringify(canonical({ group: group ?? null, scope: scope ?? null, names: names ?? null, versions }))
@@ -88,12 +91,12 @@ function canonical(value: Plain): Plain {
     return list.every((item) => typeof item === 'string') ? list.sort() : list
   }
   if (!isPlainObject(value)) return value
-  // properties may include a field named description; a description is a text
-  const kept = Object.entries(value).filter(([key, inner]) => !(key === 'description' && typeof inner === 'string'))
-  return Object.fromEntries(kept.sort(([a], [b]) => (a < b ? -1 : 1)).map(([key, inner]) => [key, canonical(inner)]))
+  // Only a string is dropped, because `properties` may have a field that is named `description`.
+  const entries = Object.entries(value).filter(([key, inner]) => !(key === 'description' && typeof inner === 'string'))
+  return Object.fromEntries(entries.sort(([a], [b]) => (a < b ? -1 : 1)).map(([key, inner]) => [key, canonical(inner)]))
 }
 
-function objectAt(of: PlainObject, key: string): PlainObject {
-  const value = of[key]
+function objectAt(parent: PlainObject, key: string): PlainObject {
+  const value = parent[key]
   return isPlainObject(value) ? value : {}
 }

@@ -19,7 +19,7 @@ export function crdObject({ group, kind, plural, scope, statusApart, versions, c
   }
 }
 
-/** Without a caBundle: the controller writes it, and a second apply leaves it. */
+/** Builds `spec.conversion` without a caBundle. The controller writes that, and applying the CRD again must not overwrite it. */
 function conversionObject({ namespace, service, path }: ConversionWebhook): PlainObject {
   const clientConfig = { service: { namespace, name: service, path } }
   return { strategy: 'Webhook', webhook: { clientConfig, conversionReviewVersions: ['v1', 'v1beta1'] } }
@@ -43,7 +43,7 @@ function columnObject({ name, type, jsonPath, priority }: Column): PlainObject {
 
 const HEADER = '# Generated from packages/kinds/src by `npm run generate`; edit there.\n'
 
-/** The CRDs as files, one of each kind, by name. */
+/** Returns the YAML of each CRD, by file name. */
 export function crdFiles(): ReadonlyMap<string, string> {
   return new Map(
     DEFINITIONS.map((definition) => [

@@ -19,7 +19,7 @@ const integer = (name: string, jsonPath: string): Column => ({ name, jsonPath, t
 const age = (name: string, jsonPath: string): Column => ({ name, jsonPath, type: 'date' })
 const wide = (column: Column): Column => ({ ...column, priority: 10 })
 
-/** The type of a condition. */
+/** Returns the JSONPath of the reason of the condition with this type. */
 const reasonOf = (type: string) => `.status.conditions[?(@.type=="${type}")].reason`
 
 const metallb = { group: 'metallb.io', scope: 'Namespaced', statusApart: true } as const
@@ -31,11 +31,14 @@ const peerColumns = [
   text('BFD Profile', '.spec.bfdProfile'),
   text('Multi Hops', '.spec.ebgpMultiHop'),
 ]
-const pools = [text('IPAddressPools', '.spec.ipAddressPools'), text('IPAddressPool Selectors', '.spec.ipAddressPoolSelectors')]
-const nodeSelectors = wide(text('Node Selectors', '.spec.nodeSelectors'))
-const ofService = [text('Service Name', '.status.serviceName'), text('Service Namespace', '.status.serviceNamespace')]
+const poolColumns = [
+  text('IPAddressPools', '.spec.ipAddressPools'),
+  text('IPAddressPool Selectors', '.spec.ipAddressPoolSelectors'),
+]
+const nodeSelectorsColumn = wide(text('Node Selectors', '.spec.nodeSelectors'))
+const serviceColumns = [text('Service Name', '.status.serviceName'), text('Service Namespace', '.status.serviceNamespace')]
 
-/** Every kind of MetalLB with its columns, no short names and no categories (metallb-compatibility.md#objects), and Clarion's own. */
+/** All CRDs. MetalLB's kinds have its columns, and like there no short names or categories (metallb-compatibility.md#objects). */
 export const DEFINITIONS = [
   {
     ...metallb,
@@ -58,17 +61,28 @@ export const DEFINITIONS = [
     kind: 'L2Advertisement',
     plural: 'l2advertisements',
     versions: [
-      { ...v1beta1, schema: l2AdvertisementSchema, columns: [...pools, text('Interfaces', '.spec.interfaces'), nodeSelectors] },
+      {
+        ...v1beta1,
+        schema: l2AdvertisementSchema,
+        columns: [...poolColumns, text('Interfaces', '.spec.interfaces'), nodeSelectorsColumn],
+      },
     ],
   },
   {
     ...metallb,
     kind: 'BGPAdvertisement',
     plural: 'bgpadvertisements',
-    versions: [{ ...v1beta1, schema: bgpAdvertisementSchema, columns: [...pools, text('Peers', '.spec.peers'), nodeSelectors] }],
+    versions: [
+      {
+        ...v1beta1,
+        schema: bgpAdvertisementSchema,
+        columns: [...poolColumns, text('Peers', '.spec.peers'), nodeSelectorsColumn],
+      },
+    ],
   },
   {
-    // A client that writes v1beta1 back loses the newer fields, with or without conversion; but missing timers mean off there
+    // The conversion webhook is needed because a missing timer means "off" in v1beta1, but the default in v1beta2. A client that
+    // writes v1beta1 back loses the newer fields, with or without it.
     ...metallb,
     kind: 'BGPPeer',
     plural: 'bgppeers',
@@ -106,13 +120,15 @@ export const DEFINITIONS = [
     ...metallb,
     kind: 'ServiceL2Status',
     plural: 'servicel2statuses',
-    versions: [{ ...v1beta1, schema: serviceL2StatusSchema, columns: [text('Allocated Node', '.status.node'), ...ofService] }],
+    versions: [
+      { ...v1beta1, schema: serviceL2StatusSchema, columns: [text('Allocated Node', '.status.node'), ...serviceColumns] },
+    ],
   },
   {
     ...metallb,
     kind: 'ServiceBGPStatus',
     plural: 'servicebgpstatuses',
-    versions: [{ ...v1beta1, schema: serviceBGPStatusSchema, columns: [text('Node', '.status.node'), ...ofService] }],
+    versions: [{ ...v1beta1, schema: serviceBGPStatusSchema, columns: [text('Node', '.status.node'), ...serviceColumns] }],
   },
   {
     ...metallb,
@@ -154,7 +170,7 @@ export const DEFINITIONS = [
     ],
   },
   {
-    // Cluster-scoped like the claims: an address belongs to the cluster, and the right to write in a namespace must not reserve it
+    // Reservations are cluster-scoped like claims, because the permission to write in one namespace must not allow reserving IPs.
     group: 'clarion.dev',
     kind: 'AddressReservation',
     plural: 'addressreservations',
@@ -210,14 +226,13 @@ export interface Definition {
   readonly kind: string
   readonly plural: string
   readonly scope: 'Namespaced' | 'Cluster'
-  /** Whether the status is a subresource, written separately. */
   readonly statusApart: boolean
   readonly versions: readonly Version[]
-  /** The webhook that converts between versions; none: the API server changes the version only. */
+  /** The webhook that converts between versions. Without one, the API server changes only `apiVersion`. */
   readonly conversion?: ConversionWebhook
 }
 
-/** A Service, in the namespace where Clarion is installed by its manifest. */
+/** The Service of a conversion webhook. The namespace is the one that Clarion's plain manifest installs into. */
 export interface ConversionWebhook {
   readonly namespace: string
   readonly service: string
@@ -226,9 +241,10 @@ export interface ConversionWebhook {
 
 export interface Version {
   readonly name: string
-  /** The schema of the whole object, which also reads it. */
+  /** The schema of the whole object. It parses objects, and the CRD's OpenAPI schema is generated from it. */
   readonly schema: z.ZodType
   readonly columns: readonly Column[]
+  /** Whether this is the storage version. */
   readonly stored: boolean
   /** The API server's warning to clients that use the version. */
   readonly deprecated?: string
@@ -239,6 +255,6 @@ export interface Column {
   readonly name: string
   readonly jsonPath: string
   readonly type: 'boolean' | 'date' | 'integer' | 'string'
-  /** Above 0: only with `-o wide`. */
+  /** A column with a priority above 0 is shown only with `-o wide`. */
   readonly priority?: number
 }

@@ -1,6 +1,4 @@
-/**
- * The custom resources as the cluster knows them: CRDs made of the schemas that read the objects. Only installers and `clarion plan` need them.
- */
+/** Generates the CRDs from the schemas that parse the objects, and compares them with those that a cluster has installed. */
 export { type CrdComparison, compareCrd, usesField } from './compare-crd.ts'
 export { crdFiles, crdObject } from './crd-object.ts'
 export type { Column, Definition, Version } from './definitions.ts'

@@ -25,42 +25,42 @@ const KEYWORDS = [
   'x-kubernetes-validations',
 ] as const
 
-const IDENTITY = {
+const STANDARD_PROPERTIES = {
   apiVersion: { description: 'Group and version of the kind.', type: 'string' },
   kind: { description: 'The kind.', type: 'string' },
   metadata: { type: 'object' },
 }
 
 /**
- * The structural OpenAPI v3 schema of a kind, made of the schema that reads it. Throws, and names the field, if a CRD cannot express
- * something.
+ * Converts a kind's zod schema to the structural OpenAPI v3 schema of its CRD. Throws, naming the field, if a CRD cannot express
+ * it.
  */
 export function structuralSchema(schema: z.ZodType): PlainObject {
-  const written = z.toJSONSchema(schema, { target: 'openapi-3.0', io: 'input', unrepresentable: 'any' })
-  const { properties = {}, required = [], ...rest } = plainObject(JSON.parse(JSON.stringify(written)), '')
-  const { metadata: _, ...own } = plainObject(properties, 'properties')
-  const ours = Array.isArray(required) ? required.filter((name) => name !== 'metadata') : required
-  // metadata belongs to the API server: our schema has the fields that we read, the CRD only its type
-  const { properties: fields = {}, ...root } = nodeOf({ ...rest, properties: own, required: ours }, '')
-  return inOrder({ ...root, properties: { ...IDENTITY, ...plainObject(fields, 'properties') } })
+  const jsonSchema = z.toJSONSchema(schema, { target: 'openapi-3.0', io: 'input', unrepresentable: 'any' })
+  const { properties = {}, required = [], ...rest } = expectObject(JSON.parse(JSON.stringify(jsonSchema)), '')
+  const { metadata: _, ...ownProperties } = expectObject(properties, 'properties')
+  const ownRequired = Array.isArray(required) ? required.filter((name) => name !== 'metadata') : required
+  // The API server validates metadata itself, so the CRD gives only its type, although our schema lists the fields that we read.
+  const { properties: fields = {}, ...root } = convertNode({ ...rest, properties: ownProperties, required: ownRequired }, '')
+  return sortKeywords({ ...root, properties: { ...STANDARD_PROPERTIES, ...expectObject(fields, 'properties') } })
 }
 
-function nodeOf(node: PlainObject, path: string): PlainObject {
-  const kept = Object.entries(node).filter(([keyword, value]) => !isImplied(keyword, value, node))
-  return inOrder(Object.fromEntries(kept.map(([keyword, value]) => [keyword, said(keyword, value, path)])))
+function convertNode(node: PlainObject, path: string): PlainObject {
+  const entries = Object.entries(node).filter(([keyword, value]) => !isImplied(keyword, value, node))
+  return sortKeywords(Object.fromEntries(entries.map(([keyword, value]) => [keyword, convertKeyword(keyword, value, path)])))
 }
 
-function said(keyword: string, value: Plain, path: string): Plain {
+function convertKeyword(keyword: string, value: Plain, path: string): Plain {
   switch (keyword) {
     case 'items':
-      return fieldOf(value, `${path}[]`)
+      return convertField(value, `${path}[]`)
     case 'additionalProperties':
-      return fieldOf(value, `${path}{}`)
+      return convertField(value, `${path}{}`)
     case 'properties':
       return Object.fromEntries(
-        Object.entries(plainObject(value, path)).map(([name, field]) => [
+        Object.entries(expectObject(value, path)).map(([name, field]) => [
           name,
-          fieldOf(field, path === '' ? name : `${path}.${name}`),
+          convertField(field, path === '' ? name : `${path}.${name}`),
         ]),
       )
     default:
@@ -69,24 +69,26 @@ function said(keyword: string, value: Plain, path: string): Plain {
   }
 }
 
-/** A structural schema gives every field a type. */
-function fieldOf(value: Plain, path: string): PlainObject {
-  const field = plainObject(value, path)
+/** Converts the schema of a field, which must have a type to be structural. */
+function convertField(value: Plain, path: string): PlainObject {
+  const field = expectObject(value, path)
   if (typeof field.type !== 'string') throw new Error(`${path}: has no type`)
-  return nodeOf(field, path)
+  return convertNode(field, path)
 }
 
-const SAFE = [Number.MIN_SAFE_INTEGER, Number.MAX_SAFE_INTEGER]
-const INT32 = [-(2 ** 31), 2 ** 31 - 1]
+const SAFE_INTEGER_BOUNDS = [Number.MIN_SAFE_INTEGER, Number.MAX_SAFE_INTEGER]
+const INT32_BOUNDS = [-(2 ** 31), 2 ** 31 - 1]
 
-/** Keywords that only the reader's schema needs, or that appear twice. */
+/** Whether a keyword is left out of the CRD, because only our parser needs it or the type already implies it. */
 function isImplied(keyword: string, value: Plain, { format }: PlainObject): boolean {
   switch (keyword) {
     case 'default': // an empty default spares the reader an undefined; in a CRD it would change the stored object
       return value === '' || (typeof value === 'object' && value !== null && Object.keys(value).length === 0)
     case 'minimum':
     case 'maximum': // the bounds of the type
-      return typeof value === 'number' && (SAFE.includes(value) || (format === 'int32' && INT32.includes(value)))
+      return (
+        typeof value === 'number' && (SAFE_INTEGER_BOUNDS.includes(value) || (format === 'int32' && INT32_BOUNDS.includes(value)))
+      )
     case 'pattern': // the API server knows the format
       return format === 'date-time'
     case 'properties':
@@ -99,11 +101,11 @@ function isImplied(keyword: string, value: Plain, { format }: PlainObject): bool
   }
 }
 
-function inOrder(node: PlainObject): PlainObject {
+function sortKeywords(node: PlainObject): PlainObject {
   return Object.fromEntries(KEYWORDS.flatMap((keyword) => (node[keyword] === undefined ? [] : [[keyword, node[keyword]]])))
 }
 
-function plainObject(value: unknown, path: string): PlainObject {
+function expectObject(value: unknown, path: string): PlainObject {
   if (!isPlainObject(value)) throw new Error(`${path}: expected a schema`)
   return value
 }

@@ -1,6 +1,6 @@
 /**
- * The built-in objects that are read and written here, checked by the compiler against the types of @kubernetes/client-node. That package
- * is not loaded.
+ * The types of the built-in kinds, from @kubernetes/client-node. They are imported as types only, so this file does not load that
+ * package.
  */
 
 /** An object or a patch as JSON: a time is text, fields may be left out, and null removes one. */

@@ -20,24 +20,25 @@ export const endpointSliceSchema = z.object({
 
 export type EndpointSliceObject = z.output<typeof endpointSliceSchema>
 
-/** Label: the Service of a slice. */
+/** The label that names an EndpointSlice's Service. */
 export const SERVICE_OF_SLICE = 'kubernetes.io/service-name'
 
-/** The nodes that can serve, or undefined for a slice that belongs to no Service. */
+/** Reduces an EndpointSlice to the nodes that can serve. Returns undefined if it belongs to no Service. */
 export function viewEndpoints({ metadata, addressType, endpoints }: EndpointSliceObject): EndpointView | undefined {
   const service = metadata.labels[SERVICE_OF_SLICE]
   if (service === undefined) return undefined
-  const serving = endpoints.filter(({ conditions }) => conditions.ready !== false || conditions.serving === true) // metallb-compatibility.md#election
-  const ready = new Map<string, number>()
+  // As in MetalLB, a terminating endpoint counts while it is still serving (metallb-compatibility.md#election).
+  const serving = endpoints.filter(({ conditions }) => conditions.ready !== false || conditions.serving === true)
+  const readyByNode = new Map<string, number>()
   for (const { nodeName, conditions } of serving) {
-    if (nodeName) ready.set(nodeName, (ready.get(nodeName) ?? 0) + (conditions.ready === false ? 0 : 1))
+    if (nodeName) readyByNode.set(nodeName, (readyByNode.get(nodeName) ?? 0) + (conditions.ready === false ? 0 : 1))
   }
-  const readyCounts = [...ready.values()]
+  const readyCounts = [...readyByNode.values()]
   return {
     slice: `${metadata.namespace}/${metadata.name}`,
     service: serviceKey(metadata.namespace, service),
     family: addressType === 'IPv4' ? 'ipv4' : addressType === 'IPv6' ? 'ipv6' : undefined,
-    servingNodes: [...ready.keys()],
+    servingNodes: [...readyByNode.keys()],
     ...(readyCounts.some((count) => count !== 1) && { readyCounts }),
     servingElsewhere: serving.some(({ nodeName }) => !nodeName),
   }
@@ -60,8 +61,8 @@ const backendSliceSchema = z.object({
 })
 
 /**
- * A slice as early marking reads it. Its pods count as pods of its own namespace, so a slice cannot get those of others marked. With
- * publishNotReadyAddresses, only `serving` shows whether a pod is ready.
+ * Parses an EndpointSlice for early marking, which sets the pods of a dead node to not ready. The namespace of `targetRef` is
+ * ignored, so that a forged slice cannot get another namespace's pods marked.
  */
 export function readBackends(object: unknown): { readonly view: BackendSlice } | { readonly invalid: string } {
   const { data, error } = backendSliceSchema.safeParse(object)
@@ -71,6 +72,7 @@ export function readBackends(object: unknown): { readonly view: BackendSlice } |
   const backends = (data.endpoints ?? []).map(({ nodeName, targetRef, conditions }) => ({
     node: nodeName,
     pod: targetRef && { namespace, name: targetRef.name, uid: targetRef.uid },
+    // With publishNotReadyAddresses, `ready` is always true, and only `serving` shows the pod's readiness.
     isReady: conditions.ready !== false && conditions.serving !== false,
   }))
   return { view: { service: serviceKey(namespace, labels[SERVICE_OF_SLICE]), ports, backends } }

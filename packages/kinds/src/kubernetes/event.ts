@@ -3,9 +3,9 @@ import type { PlainObject } from '../plain.ts'
 import { keyParts, seconds } from '../plain.ts'
 import type { CoreV1Event, Written } from './core-types.ts'
 
-const LONGEST_MESSAGE = 1024 // the API server's limit
+const MAX_MESSAGE_LENGTH = 1024 // the API server's limit
 
-/** The reporting component: MetalLB's names, which dashboards and alerts match on (MB section 0). */
+/** The reporting component of an Event. The names are MetalLB's, because dashboards and alerts match on them. */
 export type EventSource = 'metallb-controller' | 'metallb-speaker'
 
 interface RecordPodEvent extends Pick<RecordEvent, 'type' | 'reason' | 'message'> {
@@ -24,7 +24,10 @@ export interface EventAbout {
   readonly uid?: string
 }
 
-/** A Service, a pod, a Node, or the controller's ConfigurationState in its `namespace` for an event about no single Service. */
+/**
+ * Returns an event's involvedObject. An event about no Service, pod or Node goes to the controller's ConfigurationState in
+ * `namespace`.
+ */
 export function eventAbout(event: AnyEvent, namespace: string): EventAbout {
   if (event.do === 'record-event') return { apiVersion: 'v1', kind: 'Service', ...keyParts(event.service), uid: event.uid }
   if (event.do === 'record-pod-event') return { apiVersion: 'v1', kind: 'Pod', ...event.pod }
@@ -34,20 +37,21 @@ export function eventAbout(event: AnyEvent, namespace: string): EventAbout {
   return { apiVersion: 'metallb.io/v1beta1', kind: 'ConfigurationState', namespace, name: 'controller' }
 }
 
-/** Events with the same key are one repeated event. */
+/** Returns the key by which repetitions of an event are recognised. */
 export function eventSubject(event: AnyEvent): string {
   const { type, reason, message } = event
   if (event.do === 'record-pod-event') return JSON.stringify([event.pod.uid, type, reason, message])
   return JSON.stringify(event.do === 'record-event' ? [event.service, event.uid, type, reason, message] : [type, reason, message])
 }
 
-/** The first occurrence of an event. `name` is its object's name. */
+/** Builds the Event object for the first occurrence of an event. */
 export function eventObject(
   event: AnyEvent,
   { name, about, source, instance }: { name: string; about: EventAbout; source: EventSource; instance: string },
   now: number,
 ): PlainObject {
-  const message = event.message.length <= LONGEST_MESSAGE ? event.message : `${event.message.slice(0, LONGEST_MESSAGE - 1)}…`
+  const message =
+    event.message.length <= MAX_MESSAGE_LENGTH ? event.message : `${event.message.slice(0, MAX_MESSAGE_LENGTH - 1)}…`
   return {
     apiVersion: 'v1',
     kind: 'Event',
@@ -65,7 +69,7 @@ export function eventObject(
   } satisfies Written<CoreV1Event>
 }
 
-/** The merge patch for a repeated event. */
+/** Builds the merge patch for a repeated event. `count` is the number of occurrences before this one. */
 export function eventAgain(count: number, now: number): PlainObject {
   return { lastTimestamp: seconds(now), count: count + 1 } satisfies Written<CoreV1Event>
 }

@@ -4,7 +4,7 @@ import { namespacedMeta } from '../fields.ts'
 import type { PlainObject } from '../plain.ts'
 import type { V1Lease, Written } from './core-types.ts'
 
-/** coordination.k8s.io/v1 Lease, without its times: they come from other clocks. */
+/** coordination.k8s.io/v1 Lease. Its timestamps are not read, because they come from another machine's clock. */
 export const leaseSchema = z.object({
   metadata: namespacedMeta.extend({ resourceVersion: z.string() }),
   spec: z
@@ -18,18 +18,22 @@ export const leaseSchema = z.object({
 
 export type LeaseObject = z.output<typeof leaseSchema>
 
-/** Annotation: the holder that knows of no standby. A controller before 0.6 leaves the name of its predecessor there. */
-const ALONE = 'clarion.dev/alone'
+/**
+ * The leader puts its name into this annotation when it knows of no standby. The value counts only if it is the current holder,
+ * because a controller before 0.6 leaves its predecessor's name there.
+ */
+const ALONE_ANNOTATION = 'clarion.dev/alone'
 
-const LONG = 15 // seconds: client-go's value, for a Lease without a duration
+/** The duration of a Lease that states none. It is the usual one of client-go. */
+const DEFAULT_DURATION_SECONDS = 15
 
 export function viewLease({ metadata, spec }: LeaseObject): LeaseView {
   return {
     holder: spec.holderIdentity ?? '',
-    seconds: spec.leaseDurationSeconds ?? LONG,
+    seconds: spec.leaseDurationSeconds ?? DEFAULT_DURATION_SECONDS,
     transitions: spec.leaseTransitions ?? 0,
     version: metadata.resourceVersion,
-    ...(spec.holderIdentity && metadata.annotations[ALONE] === spec.holderIdentity && { alone: true }),
+    ...(spec.holderIdentity && metadata.annotations[ALONE_ANNOTATION] === spec.holderIdentity && { alone: true }),
   }
 }
 
@@ -52,15 +56,16 @@ export function leaseObject(
     return { apiVersion, kind, metadata: { name, namespace }, spec } satisfies Written<V1Lease>
   }
   const metadata = { resourceVersion: request.version }
-  if (request.do === 'object') return { metadata: { ...metadata, annotations: { [ALONE]: null } } }
-  // Released like by client-go; the duration must be positive.
+  // A standby objects to the leader's belief that it is alone, by removing the annotation.
+  if (request.do === 'object') return { metadata: { ...metadata, annotations: { [ALONE_ANNOTATION]: null } } }
+  // Release the Lease as client-go does. The API server requires a positive duration.
   if (request.do === 'release')
     return { metadata, spec: { holderIdentity: '', leaseDurationSeconds: 1, renewTime: time } } satisfies Written<V1Lease>
   const { holder, seconds, transitions } = request
-  const taken = request.do === 'take' ? { acquireTime: time, leaseTransitions: transitions } : {}
+  const takeoverFields = request.do === 'take' ? { acquireTime: time, leaseTransitions: transitions } : {}
   return {
-    metadata: { ...metadata, ...(request.alone && { annotations: { [ALONE]: holder } }) },
-    spec: { holderIdentity: holder, leaseDurationSeconds: seconds, renewTime: time, ...taken },
+    metadata: { ...metadata, ...(request.alone && { annotations: { [ALONE_ANNOTATION]: holder } }) },
+    spec: { holderIdentity: holder, leaseDurationSeconds: seconds, renewTime: time, ...takeoverFields },
   } satisfies Written<V1Lease>
 }
 

@@ -4,27 +4,27 @@ import { at, textAt } from '../plain.ts'
 
 export const CONTROLLER_MANAGER = 'clarion-controller'
 
-const LONGEST_MANAGER = 128 // the API server's limit
+const MAX_MANAGER_LENGTH = 128 // the API server's limit
 
-/** The programs' own names, and MetalLB's for the conditions of a ConfigurationState. */
-const OURS = /^(clarion-|(config|pool)Reconciler$)/
+/** Matches Clarion's field managers, including the two names of MetalLB under which we write a ConfigurationState's conditions. */
+const OUR_MANAGERS = /^(clarion-|(config|pool)Reconciler$)/
 
 function entriesOf(object: unknown): readonly unknown[] {
   const entries = at(object, 'metadata', 'managedFields')
   return Array.isArray(entries) ? entries : []
 }
 
-const isOurs = (entry: unknown): boolean => OURS.test(textAt(entry, 'manager') ?? '')
+const isOurs = (entry: unknown): boolean => OUR_MANAGERS.test(textAt(entry, 'manager') ?? '')
 
-/** The program other than Clarion that has set a field last. */
+/** Returns the field manager other than Clarion that wrote the object last. */
 export function findOtherWriter(object: unknown): string | undefined {
   const timeOf = (entry: unknown) => textAt(entry, 'time') ?? ''
   const others = entriesOf(object).filter((entry) => !isOurs(entry))
   const manager = textAt(others.sort((a, b) => timeOf(a).localeCompare(timeOf(b))).at(-1), 'manager')
-  return manager && printable(manager, LONGEST_MANAGER)
+  return manager && printable(manager, MAX_MANAGER_LENGTH)
 }
 
-/** Returns the manager that has set the field at this path, or undefined if the server does not say. */
+/** Returns whether Clarion or another program manages the field at this path, or undefined if managedFields do not list it. */
 export function findSetter(object: unknown, ...path: readonly string[]): 'Clarion' | 'Other' | undefined {
   const keys = path.map((name) => `f:${name}`)
   const setters = entriesOf(object).filter((entry) => at(entry, 'fieldsV1', ...keys) !== undefined)
@@ -32,8 +32,9 @@ export function findSetter(object: unknown, ...path: readonly string[]): 'Clario
   return setters.some(isOurs) ? 'Clarion' : 'Other'
 }
 
-/** The second in which a controller has last changed the status. A write of any other program leaves it as it is. */
+/** Returns when a Clarion controller last changed the status, to the second. Other programs' writes do not change this time. */
 export function findControllerWriteTime(object: unknown): string | undefined {
-  const isIt = (entry: unknown) => textAt(entry, 'manager') === CONTROLLER_MANAGER && textAt(entry, 'subresource') === 'status'
-  return textAt(entriesOf(object).find(isIt), 'time')
+  const isControllerStatusEntry = (entry: unknown) =>
+    textAt(entry, 'manager') === CONTROLLER_MANAGER && textAt(entry, 'subresource') === 'status'
+  return textAt(entriesOf(object).find(isControllerStatusEntry), 'time')
 }

@@ -15,7 +15,10 @@ import type { KINDS } from '../kinds.ts'
 import type { Written } from './core-types.ts'
 import type { leaseSchema } from './lease.ts'
 
-/** Fields in a schema that the kind does not have, or has with another type. */
+/**
+ * Walks our schema's type `Read` and the API's type `Sent` together. It is `never` if they fit, and else the offending keys or
+ * types.
+ */
 type Misfit<Read, Sent> = Read extends readonly (infer E)[]
   ? Sent extends readonly (infer F)[]
     ? Misfit<E, F>
@@ -32,7 +35,7 @@ type Schemas = { [K in keyof typeof KINDS]: (typeof KINDS)[K]['schema'] } & { Le
 export type Fits<T extends never> = T
 export type MisfitsOf<Schema extends z.ZodType, Kind> = Misfit<z.input<Schema>, Written<Kind>>
 
-/** Each is `never`, or this does not compile. */
+/** This type exists to fail the compilation if a schema has a field that its kind lacks, or has with another type. */
 export type Misfits = [
   Fits<MisfitsOf<Schemas['Service'], V1Service>>,
   Fits<MisfitsOf<Schemas['EndpointSlice'], V1EndpointSlice>>,

@@ -10,17 +10,17 @@ export type NamespaceObject = z.output<typeof namespaceSchema>
 export interface NamespaceView {
   readonly name: string
   readonly labels: Labels
-  /** The release that an operator has confirmed, if any: on our own namespace only. */
+  /** The token with which an operator confirms a mass release of IPs. It is read only from Clarion's own namespace. */
   readonly confirmedRelease: string | undefined
 }
 
 const NAME_LABEL = 'kubernetes.io/metadata.name'
 
-/** `ours`: our namespace. The API server labels every namespace with its name; a manifest need not have the label. */
-export function viewNamespace({ metadata: { name, labels, annotations } }: NamespaceObject, ours: string): NamespaceView {
+/** Builds the view of a Namespace. It adds the name label as the API server does, because a manifest in a folder may lack it. */
+export function viewNamespace({ metadata: { name, labels, annotations } }: NamespaceObject, ownNamespace: string): NamespaceView {
   return {
     name,
     labels: new Map(Object.entries({ ...labels, [NAME_LABEL]: name })),
-    confirmedRelease: name === ours ? annotations[CONFIRM_RELEASE] : undefined,
+    confirmedRelease: name === ownNamespace ? annotations[CONFIRM_RELEASE] : undefined,
   }
 }

@@ -8,7 +8,7 @@ export const SPEAKER_LABELS = 'app=metallb,component=speaker'
 
 const quantity = z.coerce.string().optional()
 
-/** Only `clarion doctor` needs a container's words and limits, so a fault in them does not hide the pod. */
+/** A container's spec. Most fields fall back to a default if they are invalid, so that a detail cannot hide a speaker's pod. */
 const container = z.object({
   name: z.string().catch(''),
   image: z.string().catch(''),
@@ -18,24 +18,27 @@ const container = z.object({
   resources: z.object({ limits: z.object({ cpu: quantity, memory: quantity }).optional() }).catch({}),
 })
 
-const ended = z.object({ reason: z.string().optional(), exitCode: z.number().optional() }).optional()
+const terminatedState = z.object({ reason: z.string().optional(), exitCode: z.number().optional() }).optional()
 
 export const containerStatus = z.object({
   name: z.string(),
   state: z.object({
     running: z.unknown().optional(),
     waiting: z.object({ reason: z.string().optional() }).optional(),
-    terminated: ended,
+    terminated: terminatedState,
   }),
-  lastState: z.object({ terminated: ended }).optional(),
+  lastState: z.object({ terminated: terminatedState }).optional(),
 })
 
-/** Returns undefined while the container runs or is being created. A crash loop has the same word in each of its phases. */
+/**
+ * Returns why a container does not run, or undefined while it runs or is being created. During CrashLoopBackOff it returns the
+ * reason of the last crash, so that the result does not alternate.
+ */
 export function whyStopped({ state, lastState }: z.output<typeof containerStatus>): string | undefined {
-  const waits = state.waiting?.reason
-  const end = waits === 'CrashLoopBackOff' ? lastState?.terminated : state.terminated
-  if (end !== undefined) return end.reason ?? (end.exitCode === 0 ? 'Completed' : 'Error')
-  return waits === 'ContainerCreating' || waits === 'PodInitializing' ? undefined : waits
+  const waitingReason = state.waiting?.reason
+  const termination = waitingReason === 'CrashLoopBackOff' ? lastState?.terminated : state.terminated
+  if (termination !== undefined) return termination.reason ?? (termination.exitCode === 0 ? 'Completed' : 'Error')
+  return waitingReason === 'ContainerCreating' || waitingReason === 'PodInitializing' ? undefined : waitingReason
 }
 
 /** core/v1 Pod: the fields by which speakers find each other. */
@@ -65,33 +68,34 @@ export const podSchema = z.object({
 export type PodObject = z.output<typeof podSchema>
 
 /**
- * The gossip address of a speaker; undefined for a pod that has no node or address yet, or has ended (its address may be another's). A pod
- * on the network of its node keeps its first address in `podIP` for as long as it lives, whatever address its node gets (DHCP).
+ * Builds the view of a speaker's pod. Returns undefined if the pod has no node or IP yet, or has ended, because its IP may then
+ * be reused.
  */
 export function viewSpeakerPod({ metadata, spec, status }: PodObject): SpeakerPodView | undefined {
-  const first = parseIp(status.podIP)
-  if (first === undefined || spec.nodeName === '' || status.phase === 'Succeeded' || status.phase === 'Failed') return undefined
-  const ofNode = spec.hostNetwork ? [status.hostIP, ...status.hostIPs.map(({ ip }) => ip)].map(parseIp) : []
-  const ip = ofNode.find((address) => address !== undefined && familyOf(address) === familyOf(first)) ?? first
+  const podIp = parseIp(status.podIP)
+  if (podIp === undefined || spec.nodeName === '' || status.phase === 'Succeeded' || status.phase === 'Failed') return undefined
+  // A hostNetwork pod keeps its first `podIP` for life, even if DHCP gives the node another IP. So the node's IP is preferred.
+  const nodeIps = spec.hostNetwork ? [status.hostIP, ...status.hostIPs.map(({ ip }) => ip)].map(parseIp) : []
+  const ip = nodeIps.find((address) => address !== undefined && familyOf(address) === familyOf(podIp)) ?? podIp
   const unready = status.conditions.find(({ type, status }) => type === 'Ready' && status !== 'True')
   const state = metadata.deletionTimestamp !== undefined ? 'terminating' : unready === undefined ? 'ready' : 'starting'
   const port = Number(spec.containers.map(findGossipPort).find((text) => text !== undefined))
   const speaker = speakerAmong(spec.containers)
   const { limits } = speaker?.resources ?? {}
-  const lastSeen = speakerAmong(status.containerStatuses ?? [])
-  const stoppedBy = lastSeen && whyStopped(lastSeen)
+  const speakerStatus = speakerAmong(status.containerStatuses ?? [])
+  const stoppedBy = speakerStatus && whyStopped(speakerStatus)
   const [cpuLimitCores, memoryLimitBytes] = [parseQuantity(limits?.cpu), parseQuantity(limits?.memory)]
   return {
     name: metadata.name,
     node: spec.nodeName,
     ip,
-    ...(ip === first ? {} : { formerIp: first }),
+    ...(ip === podIp ? {} : { formerIp: podIp }),
     ...(Number.isInteger(port) && port > 0 && port < 65_536 ? { gossipPort: port } : {}),
     ...(cpuLimitCores > 0 && { cpuLimitCores }),
     ...(memoryLimitBytes > 0 && { memoryLimitBytes }),
     ...(speaker !== undefined && runsMetalLB(speaker) && { isMetalLB: true }),
     state,
-    ...(lastSeen !== undefined && lastSeen.state.running === undefined && { isStopped: true }),
+    ...(speakerStatus !== undefined && speakerStatus.state.running === undefined && { isStopped: true }),
     ...(stoppedBy !== undefined && { stoppedBy }),
     ...(unready?.lastTransitionTime !== undefined && { unreadySince: unready.lastTransitionTime }),
   }
@@ -100,15 +104,21 @@ export function viewSpeakerPod({ metadata, spec, status }: PodObject): SpeakerPo
 const speakerAmong = <T extends { readonly name: string }>(containers: readonly T[]): T | undefined =>
   containers.find(({ name }) => name === 'speaker') ?? containers[0]
 
-/** A mirror can give an image any name, but each of Clarion's manifests and charts sets a variable of its own. */
+/**
+ * Whether the container is MetalLB's speaker. A mirror can rename the image, so a CLARION_ variable, which our manifests set,
+ * counts too.
+ */
 const runsMetalLB = ({ image, env }: z.output<typeof container>): boolean =>
   image !== '' && !image.includes('clarion') && !env.some(({ name }) => name.startsWith('CLARION_'))
 
-/** The last flag wins over the variable, as in the speaker. The kubelet replaces `$(NAME)` by a variable's value. */
+/**
+ * Finds the configured gossip port. As in the speaker, the last flag wins over the variable. `$(NAME)` is expanded as by the
+ * kubelet.
+ */
 function findGossipPort({ command, args, env }: z.output<typeof container>): string | undefined {
-  const variable = (wanted: string) => env.findLast(({ name }) => name === wanted)?.value
+  const envValue = (wanted: string) => env.findLast(({ name }) => name === wanted)?.value
   const flag = [...[...command, ...args].join(' ').matchAll(/(?:^| )--?ml-bindport[= ](\S+)/g)].at(-1)?.[1]
-  return flag?.replace(/\$\((\w+)\)/, (_, name) => variable(name) ?? '') ?? variable('METALLB_ML_BIND_PORT')
+  return flag?.replace(/\$\((\w+)\)/, (_, name) => envValue(name) ?? '') ?? envValue('METALLB_ML_BIND_PORT')
 }
 
 /** Reads a Kubernetes quantity such as 100m, 0.5, 128Mi or 1e8. Other text gives NaN. */

@@ -4,8 +4,9 @@ import { base64, namespacedMeta } from '../fields.ts'
 import type { PlainObject } from '../plain.ts'
 import type { V1Secret, Written } from './core-types.ts'
 
+/** The password of a BGPPeer from its Secret, or why there is none. */
 export type PasswordRead =
-  /** undefined: it is empty, so the peer is dialled without one. */
+  /** An empty password becomes undefined, and the peer is dialled without one. */
   | { readonly password: string | undefined }
   | { readonly fault: 'SecretNotRead' | 'SecretForbidden' }
   | { readonly fault: 'SecretInvalid'; readonly lacks: 'type' | 'password' }
@@ -22,7 +23,7 @@ export type SecretObject = z.output<typeof secretSchema>
 /** The Secret that the controller creates and the speakers mount, as in MetalLB. */
 export const GOSSIP_SECRET_NAME = 'memberlist'
 
-/** The bytes of the gossip secret, which need not be text; `stringData` comes before `data`, as at the API server. */
+/** Returns the bytes of the gossip key, which need not be text. `stringData` wins over `data`, as at the API server. */
 export function viewGossipSecret({ data, stringData }: SecretObject): Uint8Array | undefined {
   if (stringData.secretkey !== undefined) return new TextEncoder().encode(stringData.secretkey)
   return data.secretkey === undefined ? undefined : new Uint8Array(Buffer.from(data.secretkey, 'base64'))
@@ -35,19 +36,19 @@ const passwordSchema = z.object({
 })
 
 /**
- * Reads the Secret that a BGPPeer names. A Secret of another type is never used as a password. `echo … | base64` adds a line break, which
- * MetalLB's FRR takes for the end of the line in its configuration.
+ * Reads the password from a BGPPeer's Secret, which must be of type basic-auth. A trailing line break is removed: `echo … |
+ * base64` adds one, and such a Secret works with MetalLB, whose FRR takes it for the end of the configuration line.
  */
 export function readPassword(secret: unknown): PasswordRead {
-  const read = passwordSchema.safeParse(secret).data
-  if (read === undefined) return { fault: 'SecretInvalid', lacks: 'type' }
-  const encoded = read.data?.password
-  const text = read.stringData?.password ?? (encoded === undefined ? undefined : Buffer.from(encoded, 'base64').toString())
+  const parsed = passwordSchema.safeParse(secret).data
+  if (parsed === undefined) return { fault: 'SecretInvalid', lacks: 'type' }
+  const encoded = parsed.data?.password
+  const text = parsed.stringData?.password ?? (encoded === undefined ? undefined : Buffer.from(encoded, 'base64').toString())
   if (text === undefined) return { fault: 'SecretInvalid', lacks: 'password' }
   return { password: text.replace(/\r?\n$/, '') || undefined }
 }
 
-/** The Secret that the controller creates and the speakers mount; `deploymentUid` if its owner is known. */
+/** Builds the gossip Secret. The Deployment becomes its owner if `deploymentUid` is known. */
 export function gossipSecretObject(
   { name, secret, deployment }: MakeGossipSecret,
   namespace: string,

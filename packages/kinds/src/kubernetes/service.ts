@@ -25,8 +25,8 @@ import { MAX_NAMED, unknownAnnotations } from '../unknown-names.ts'
 import type { V1Service, Written } from './core-types.ts'
 import { type RequestName, readMoveOnTermination, serviceHints } from './service-hints.ts'
 
-/** metav1.Condition as other writers may leave it; the server checks no condition of a Service. */
-const writtenCondition = z.object({
+/** A lenient metav1.Condition, because the API server does not validate the conditions that other programs write on a Service. */
+const lenientCondition = z.object({
   type: z.string(),
   status: z.string(),
   reason: z.string().default(''),
@@ -34,10 +34,10 @@ const writtenCondition = z.object({
   lastTransitionTime: z.string().nullish(),
 })
 
-/** Addresses and conditions; the server adds fields of its own (ipMode), which are not compared. */
+/** A Service's status, without the fields that the API server adds, such as ipMode. */
 export const serviceStatus = z.object({
   loadBalancer: z.object({ ingress: z.array(z.object({ ip: z.string().optional() })).default([]) }).default({ ingress: [] }),
-  conditions: z.array(writtenCondition).default([]),
+  conditions: z.array(lenientCondition).default([]),
 })
 
 const managedField = z.object({ manager: z.string().optional(), subresource: z.string().optional(), time: z.string().optional() })
@@ -75,21 +75,24 @@ export const serviceSchema = z.object({
 
 export type ServiceObject = z.output<typeof serviceSchema>
 
-/** Tenants write Services, and an annotation may have 256 kB. A view bounds each text that goes on into conditions, events, logs or claims. */
-const LONGEST_NAME = 253
-const LONGEST_QUOTE = 120
-const LONGEST_KEY = 1_024
+/**
+ * Tenants write Services, and an annotation may have 256 kB. These limits bound the texts that reach conditions, events, logs or
+ * claims.
+ */
+const MAX_NAME_LENGTH = 253
+const MAX_QUOTE_LENGTH = 120
+const MAX_KEY_LENGTH = 1_024
 
-/** No object has a name that this changes, so such a request is refused as one for an unknown pool or reservation. */
-const nameIn = (text: string | undefined): string | undefined => text && printable(text, LONGEST_NAME)
-const quoted = (text: string): string => `"${printable(JSON.stringify(text).slice(1, -1), LONGEST_QUOTE)}"`
+/** Truncates and escapes a requested name. A valid name is unchanged, and any other matches no pool or reservation. */
+const sanitizeName = (text: string | undefined): string | undefined => text && printable(text, MAX_NAME_LENGTH)
+const quoted = (text: string): string => `"${printable(JSON.stringify(text).slice(1, -1), MAX_QUOTE_LENGTH)}"`
 /** Keys are only compared, so a long one can be replaced by its hash. */
-const keyOf = (text: string): string => (text.length > LONGEST_KEY ? `sha256:${hash('sha256', text)}` : text)
+const shortenKey = (text: string): string => (text.length > MAX_KEY_LENGTH ? `sha256:${hash('sha256', text)}` : text)
 
-/** A Gateway has at most so many addresses. Further ones are ignored, because each costs the controller work. */
+/** This is the limit of a Gateway's addresses. Further externalIPs are ignored, because each costs the controller work. */
 const MAX_EXTERNAL_IPS = 16
 
-/** A Service as the rules see it, with Kubernetes' defaults. */
+/** Builds the view of a Service, with Kubernetes' defaults. */
 export function viewService(service: ServiceObject): ServiceView {
   const { metadata, spec } = service
   const isLoadBalancer = spec.type === 'LoadBalancer'
@@ -116,7 +119,7 @@ export function viewService(service: ServiceObject): ServiceView {
     familyPolicy: spec.ipFamilyPolicy ?? 'SingleStack',
     primaryFamily: spec.ipFamilies[0] === 'IPv6' ? 'ipv6' : 'ipv4',
     ...viewStatus(service),
-    allocatedFromPool: nameIn(metadata.annotations[ALLOCATED_FROM_POOL]),
+    allocatedFromPool: sanitizeName(metadata.annotations[ALLOCATED_FROM_POOL]),
     request,
     onlyLocalEndpoints: spec.externalTrafficPolicy === 'Local',
     ...(readMoveOnTermination(annotations) === false && { staysOnTermination: true }),
@@ -132,11 +135,16 @@ export function viewService(service: ServiceObject): ServiceView {
   }
 }
 
-/** The manager of the newest entry for the status, unless that is Clarion's. Cilium's entry stays old while it only removes our IPs. */
+/**
+ * Returns the field manager that wrote the status last. If that is Clarion, it returns Cilium's LB IPAM if that is among the
+ * managers: removing our IPs does not update the time of Cilium's entry.
+ */
 function statusWriter(managedFields: readonly z.output<typeof managedField>[] = []): string | undefined {
-  const ofStatus = managedFields.filter(({ subresource }) => subresource === 'status')
-  const [last] = ofStatus.sort((a, b) => ((a.time ?? '') < (b.time ?? '') ? 1 : -1))
-  const other = last?.manager?.startsWith('clarion-') ? ofStatus.find(({ manager }) => manager === CILIUM_IPAM.manager) : last
+  const statusEntries = managedFields.filter(({ subresource }) => subresource === 'status')
+  const [newest] = statusEntries.sort((a, b) => ((a.time ?? '') < (b.time ?? '') ? 1 : -1))
+  const other = newest?.manager?.startsWith('clarion-')
+    ? statusEntries.find(({ manager }) => manager === CILIUM_IPAM.manager)
+    : newest
   return other?.manager
 }
 
@@ -165,7 +173,7 @@ export function viewStatus({ status }: Pick<ServiceObject, 'status'>): StatusVie
   }
 }
 
-/** One without its time, or with an unknown status, counts as none, and is written again. */
+/** Finds a condition by type. One without lastTransitionTime or with an invalid status counts as missing, so that it is rewritten. */
 function viewCondition(conditions: ServiceObject['status']['conditions'], wanted: ConditionType): ConditionView | undefined {
   const ours = conditions.find(({ type }) => type === wanted)
   if (ours === undefined || !ours.lastTransitionTime) return undefined
@@ -173,7 +181,7 @@ function viewCondition(conditions: ServiceObject['status']['conditions'], wanted
   return status === 'True' || status === 'False' || status === 'Unknown' ? { status, reason, message } : undefined
 }
 
-/** `None` of a headless Service is no address. */
+/** Returns the cluster IPs, without the `None` of a headless Service. */
 function clusterIpsOf({ spec }: ServiceObject): readonly Ip[] {
   const texts = spec.clusterIPs.length > 0 ? spec.clusterIPs : [spec.clusterIP]
   return compact(texts.map(parseIp).filter((ip) => ip !== undefined))
@@ -186,19 +194,19 @@ const RESERVATION = 'clarion.dev/reservation'
 
 export const ALLOCATED_FROM_POOL = `${PREFIX}ip-allocated-from-pool`
 
-/** The value of most Services. */
-const NOTHING: AddressRequest = { ips: [], pool: undefined, reservation: undefined, fault: undefined }
+/** Most Services request nothing, and share this one object. */
+const NO_REQUEST: AddressRequest = { ips: [], pool: undefined, reservation: undefined, fault: undefined }
 
 /**
- * The request of a Service (metallb-compatibility.md#requests). The sentences of faults are MetalLB's: they end in an event that people
- * search for.
+ * Parses which IPs, pool or reservation a Service requests (metallb-compatibility.md#requests). The error messages are MetalLB's,
+ * because they end up in events that people search for.
  */
 export function viewRequest(service: ServiceObject): AddressRequest {
   const { annotations } = service.metadata
   const fromAnnotation = annotated(annotations, 'loadBalancerIPs')
   const fromSpec = service.spec.loadBalancerIP
-  const pool = nameIn(annotated(annotations, 'address-pool')) || undefined
-  const reservation = nameIn(annotations[RESERVATION]) || undefined
+  const pool = sanitizeName(annotated(annotations, 'address-pool')) || undefined
+  const reservation = sanitizeName(annotations[RESERVATION]) || undefined
   if (fromAnnotation !== '' && fromSpec !== '') {
     return {
       ips: [],
@@ -208,14 +216,14 @@ export function viewRequest(service: ServiceObject): AddressRequest {
     }
   }
   if (fromAnnotation !== '') {
-    const ips = parseAll(fromAnnotation.split(',', MAX_NAMED).map((part) => part.trim()))
+    const ips = parseAllIps(fromAnnotation.split(',', MAX_NAMED).map((objectOrEmpty) => objectOrEmpty.trim()))
     return ips === undefined
       ? { ips: [], pool, reservation, fault: `invalid metallb.io/loadBalancerIPs: ${quoted(fromAnnotation)}` }
       : { ips, pool, reservation, fault: undefined }
   }
   if (fromSpec === '')
-    return pool === undefined && reservation === undefined ? NOTHING : { ips: [], pool, reservation, fault: undefined }
-  const ips = parseAll([fromSpec])
+    return pool === undefined && reservation === undefined ? NO_REQUEST : { ips: [], pool, reservation, fault: undefined }
+  const ips = parseAllIps([fromSpec])
   return ips === undefined
     ? { ips: [], pool, reservation, fault: `${INVALID_SPEC} ${quoted(fromSpec)}` }
     : { ips, pool, reservation, fault: undefined }
@@ -224,7 +232,7 @@ export function viewRequest(service: ServiceObject): AddressRequest {
 const BOTH_REQUESTS = 'service can not have both metallb.io/loadBalancerIPs and svc.Spec.LoadBalancerIP'
 const INVALID_SPEC = 'invalid spec.loadBalancerIP'
 
-/** Where the fault of a request lies, by its text. */
+/** Tells from a fault of `viewRequest` which field is wrong. */
 export function locateRequestFault(fault: string): 'both' | 'spec' | 'annotation' {
   if (fault === BOTH_REQUESTS) return 'both'
   return fault.startsWith(INVALID_SPEC) ? 'spec' : 'annotation'
@@ -233,20 +241,20 @@ export function locateRequestFault(fault: string): 'both' | 'spec' | 'annotation
 /** The first deprecated keys of a Service, in the order written. */
 export function deprecatedKeys(annotations: Readonly<Record<string, string>>): readonly string[] {
   const keys = Object.keys(annotations).filter((key) => key.startsWith(DEPRECATED_PREFIX))
-  return compact(keys.slice(0, MAX_NAMED).map((key) => printable(key, LONGEST_QUOTE)))
+  return compact(keys.slice(0, MAX_NAMED).map((key) => printable(key, MAX_QUOTE_LENGTH)))
 }
 
-/** The new prefix counts whenever its key is present, even with an empty value. */
+/** Returns the value of a MetalLB annotation. The prefix metallb.io wins over the deprecated one, even with an empty value. */
 export function annotated(annotations: Readonly<Record<string, string>>, name: string): string {
   return annotations[PREFIX + name] ?? annotations[`${DEPRECATED_PREFIX}/${name}`] ?? ''
 }
 
-/** In one of the forms that are read here; `loadBalancerIP` is the field of the specification. */
+/** Whether a Service makes this request, by an annotation or by `spec.loadBalancerIP`. */
 export function hasRequest(name: RequestName, annotations: Readonly<Record<string, string>>, loadBalancerIP: unknown): boolean {
   return annotated(annotations, name) !== '' || (name === 'loadBalancerIPs' && Boolean(loadBalancerIP))
 }
 
-function parseAll(texts: readonly string[]): readonly Ip[] | undefined {
+function parseAllIps(texts: readonly string[]): readonly Ip[] | undefined {
   const ips = texts.map(parseIp).filter((ip) => ip !== undefined)
   return ips.length === texts.length ? compact(ips) : undefined
 }
@@ -255,8 +263,8 @@ function parseAll(texts: readonly string[]): readonly Ip[] | undefined {
 function viewSharing({ metadata, spec }: ServiceObject): Pick<ServiceView, 'ports' | 'sharingKey' | 'backendKey'> {
   return {
     ports: portTexts(spec.ports),
-    sharingKey: keyOf(annotated(metadata.annotations, 'allow-shared-ip')),
-    backendKey: spec.externalTrafficPolicy === 'Local' ? keyOf(selectorText(spec.selector)) : '',
+    sharingKey: shortenKey(annotated(metadata.annotations, 'allow-shared-ip')),
+    backendKey: spec.externalTrafficPolicy === 'Local' ? shortenKey(selectorText(spec.selector)) : '',
   }
 }
 
@@ -272,11 +280,11 @@ function selectorText(selector: Readonly<Record<string, string>>): string {
 }
 
 /**
- * Status and annotation as one patch on the subresource `status` (entries have an `ip` and nothing else). uid and
- * resourceVersion are preconditions. More annotations may go with it; null removes.
+ * Builds one patch of the status subresource that sets the IPs and the pool annotation, with uid and resourceVersion as
+ * preconditions. A null in `extraAnnotations` removes that annotation.
  */
-export function statusPatch({ uid, resourceVersion, ips, pool }: WriteStatus, more: PlainObject = {}): PlainObject {
-  const annotations = { [ALLOCATED_FROM_POOL]: ips.length === 0 ? null : (pool ?? null), ...more }
+export function statusPatch({ uid, resourceVersion, ips, pool }: WriteStatus, extraAnnotations: PlainObject = {}): PlainObject {
+  const annotations = { [ALLOCATED_FROM_POOL]: ips.length === 0 ? null : (pool ?? null), ...extraAnnotations }
   return {
     metadata: { uid, resourceVersion, annotations },
     status: { loadBalancer: { ingress: ips.length === 0 ? null : ips.map((ip) => ({ ip })) } },
@@ -284,19 +292,18 @@ export function statusPatch({ uid, resourceVersion, ips, pool }: WriteStatus, mo
 }
 
 /**
- * One condition of a Service as a strategic merge patch of its subresource `status`, where conditions are merged by type: those of other
- * writers stay. The uid is a precondition. lastTransitionTime stays while the status stays; a Service has no generation, so
- * observedGeneration is missing.
+ * Builds the strategic merge patch of one condition, with the uid as precondition. Conditions merge by type, so those of other
+ * writers stay. There is no observedGeneration, because a Service has no generation.
  */
 export function conditionPatch(
   effect: WriteCondition | RemoveCondition,
   view: ShownConditions | undefined,
   now: number,
 ): PlainObject {
-  return { metadata: { uid: effect.uid }, status: { conditions: [entryOf(effect, view, now)] } }
+  return { metadata: { uid: effect.uid }, status: { conditions: [conditionEntry(effect, view, now)] } }
 }
 
-/** The conditions that go with a status, as such a patch. */
+/** Builds the strategic merge patch for the conditions that change together with a Service's IPs, if there are any. */
 export function assignedPatch(
   { service, uid, condition, removesAnnounced }: WriteStatus,
   view: ShownConditions | undefined,
@@ -307,52 +314,53 @@ export function assignedPatch(
   if (condition) steps.push({ do: 'write-condition', service, uid, type: ADDRESS_ASSIGNED, ...condition })
   if (removesAnnounced) steps.push({ do: 'remove-condition', service, uid, type: ANNOUNCED })
   if (steps.length === 0) return undefined
-  return { metadata: { uid }, status: { conditions: steps.map((step) => entryOf(step, view, now)) } }
+  return { metadata: { uid }, status: { conditions: steps.map((step) => conditionEntry(step, view, now)) } }
 }
 
-function entryOf(effect: WriteCondition | RemoveCondition, view: ShownConditions | undefined, now: number): PlainObject {
+function conditionEntry(effect: WriteCondition | RemoveCondition, view: ShownConditions | undefined, now: number): PlainObject {
   const { type } = effect
   if (effect.do === 'remove-condition') return { type, $patch: 'delete' }
   const { status, reason, message } = effect
-  const turns = status !== shownCondition(view, type)?.status
-  return { type, status, reason, message, ...(turns && { lastTransitionTime: seconds(now) }) }
+  const isTransition = status !== shownCondition(view, type)?.status
+  return { type, status, reason, message, ...(isTransition && { lastTransitionTime: seconds(now) }) }
 }
 
-/** The effect of such a patch at the API server, on a file. */
+/** Applies a patch of conditions to a Service in a file, as the API server's strategic merge would. */
 export function mergeConditions(object: PlainObject, patch: PlainObject): PlainObject {
   const merged = new Map(conditionsOf(object).map((condition) => [condition.type, condition]))
   for (const { $patch, ...entry } of conditionsOf(patch)) {
     if ($patch === 'delete') merged.delete(entry.type)
     else merged.set(entry.type, { ...merged.get(entry.type), ...entry })
   }
-  const { conditions: _, ...status } = part(object.status)
+  const { conditions: _, ...status } = objectOrEmpty(object.status)
   return {
     ...object,
-    metadata: { ...part(object.metadata), ...part(patch.metadata) },
+    metadata: { ...objectOrEmpty(object.metadata), ...objectOrEmpty(patch.metadata) },
     status: merged.size === 0 ? status : { ...status, conditions: [...merged.values()] },
   }
 }
 
 function conditionsOf({ status }: PlainObject): readonly PlainObject[] {
-  const { conditions } = part(status)
+  const { conditions } = objectOrEmpty(status)
   return Array.isArray(conditions) ? conditions.filter(isPlainObject) : []
 }
 
-function part(value: Plain | undefined): PlainObject {
+function objectOrEmpty(value: Plain | undefined): PlainObject {
   return isPlainObject(value) ? value : {}
 }
 
-/** The version at which an address was taken from a Service whose status did not change. */
+/** The annotation that forces a new resourceVersion when a Service loses an IP that its status does not show (see `releaseMark`). */
 export const RELEASED_AT = 'clarion.dev/released-at'
 
 /**
- * The patch of the status, with a mark if it changes nothing. The server drops a write without a change and leaves the resourceVersion as
- * it is; the write of a controller that was paused long ago would still be accepted then (allocation.md, free). That happens when a Service
- * without a status loses a claim, and when one keeps another address. The mark is the version, because no earlier mark can be the same.
+ * Builds the status patch, and makes sure that it changes the Service. The API server keeps the resourceVersion after a no-op, so
+ * the delayed write of a paused former leader could still put the released IP into the status (docs/design/allocation.md). A
+ * no-op happens when a Service loses a claim while its status is empty or has another IP. The patch then sets RELEASED_AT to the
+ * current resourceVersion, which differs from every earlier value.
  */
 export function releaseMark(effect: WriteStatus, view: ServiceView | undefined): PlainObject {
-  const changes = view?.resourceVersion === effect.resourceVersion && !showsAlready(view, effect)
-  return statusPatch(effect, { [RELEASED_AT]: changes ? null : effect.resourceVersion })
+  const changesService = view?.resourceVersion === effect.resourceVersion && !showsAlready(view, effect)
+  return statusPatch(effect, { [RELEASED_AT]: changesService ? null : effect.resourceVersion })
 }
 
 function showsAlready(view: ServiceView, { ips, pool }: WriteStatus): boolean {

@@ -1,7 +1,7 @@
 import * as z from 'zod'
 import { int32, namespacedMeta, noStatus, selectors, texts, validations } from '../fields.ts'
 
-/** The routes of one pool cannot be aggregated and selected by Service at once. */
+/** An advertisement cannot both aggregate routes and select Services, because an aggregate would cover unselected Services too. */
 const aggregationOrSelectors = validations({
   rule: [
     '!has(self.serviceSelectors) || size(self.serviceSelectors) == 0',

@@ -4,7 +4,7 @@ import { isPlainObject, type Plain, type PlainObject } from '../plain.ts'
 
 const text = (description: string) => z.string().describe(description).optional()
 
-/** Older than metav1.LabelSelector: every expression has values. */
+/** The node selector of v1beta1. Unlike in metav1.LabelSelector, every expression must have values. */
 const nodeSelector = z.object({
   matchLabels: stringMap.describe('Labels with the value each must have.').optional(),
   matchExpressions: z
@@ -47,11 +47,10 @@ export const bgpPeerV1beta1Schema = z
   })
   .describe('A router that nodes open a BGP session with. Deprecated: use v1beta2.')
 
-const OLD = 'metallb.io/v1beta1'
-const NEW = 'metallb.io/v1beta2'
+const V1BETA1 = 'metallb.io/v1beta1'
+const V1BETA2 = 'metallb.io/v1beta2'
 
-/** The fields of a peer in v1beta1. */
-const OLD_FIELDS = [
+const V1BETA1_FIELDS = [
   'myASN',
   'peerASN',
   'peerAddress',
@@ -65,40 +64,42 @@ const OLD_FIELDS = [
   'bfdProfile',
   'ebgpMultiHop',
 ]
-/** The required fields of v1beta1. */
-const OLD_REQUIRED: PlainObject = { peerASN: 0, peerAddress: '' }
+/** Values for the fields that v1beta1 requires and v1beta2 does not. */
+const V1BETA1_DEFAULTS: PlainObject = { peerASN: 0, peerAddress: '' }
 
 /**
- * A BGPPeer in another version. A missing timer in v1beta1 means off, so v1beta2 gets 0s. Fields that v1beta1 does not have are left out
- * and not hidden in annotations, so a client that writes v1beta1 back drops them.
+ * Converts a BGPPeer to the API version `to`. A missing timer in v1beta1 means off, so v1beta2 gets 0s. Fields that v1beta1 lacks
+ * are dropped and not saved in annotations, so a client that writes v1beta1 back loses them.
  */
 export function convertBgpPeer(object: PlainObject, to: string): { readonly object: PlainObject } | { readonly invalid: string } {
   const { apiVersion: from, kind } = object
   if (kind !== 'BGPPeer') return { invalid: `only a BGPPeer is converted, not a ${String(kind)}` }
   if (from === to) return { object }
-  if (from === OLD && to === NEW) return { object: { ...object, apiVersion: NEW, ...specOf(object, newer) } }
-  if (from === NEW && to === OLD) return { object: { ...object, apiVersion: OLD, ...specOf(object, older) } }
+  if (from === V1BETA1 && to === V1BETA2)
+    return { object: { ...object, apiVersion: V1BETA2, ...convertSpec(object, upgradeSpec) } }
+  if (from === V1BETA2 && to === V1BETA1)
+    return { object: { ...object, apiVersion: V1BETA1, ...convertSpec(object, downgradeSpec) } }
   return { invalid: `a BGPPeer is not converted from ${String(from)} to ${to}` }
 }
 
-export const isOldBgpPeer = ({ apiVersion, kind }: PlainObject): boolean => apiVersion === OLD && kind === 'BGPPeer'
+export const isOldBgpPeer = ({ apiVersion, kind }: PlainObject): boolean => apiVersion === V1BETA1 && kind === 'BGPPeer'
 
 /** Checks a manifest in v1beta1, drops the fields that this version lacks, and converts it. */
 export function readOldBgpPeer(object: PlainObject): ReturnType<typeof convertBgpPeer> {
-  const read = parseAs(bgpPeerV1beta1Schema, object)
-  return 'invalid' in read ? read : convertBgpPeer({ ...object, ...specOf(object, older) }, NEW)
+  const parsed = parseAs(bgpPeerV1beta1Schema, object)
+  return 'invalid' in parsed ? parsed : convertBgpPeer({ ...object, ...convertSpec(object, downgradeSpec) }, V1BETA2)
 }
 
-function specOf({ spec }: PlainObject, convert: (spec: PlainObject) => PlainObject): PlainObject {
+function convertSpec({ spec }: PlainObject, convert: (spec: PlainObject) => PlainObject): PlainObject {
   return isPlainObject(spec) ? { spec: convert(spec) } : {}
 }
 
 /** Port 0 means the default port in v1beta1, and is invalid in v1beta2. */
-function newer({ peerPort, ...spec }: PlainObject): PlainObject {
+function upgradeSpec({ peerPort, ...spec }: PlainObject): PlainObject {
   return { holdTime: '0s', keepaliveTime: '0s', ...spec, ...(peerPort ? { peerPort } : {}) }
 }
 
-function older(spec: PlainObject): PlainObject {
-  const kept: [string, Plain][] = OLD_FIELDS.flatMap((name) => (spec[name] === undefined ? [] : [[name, spec[name]]]))
-  return { ...OLD_REQUIRED, ...Object.fromEntries(kept) }
+function downgradeSpec(spec: PlainObject): PlainObject {
+  const fields: [string, Plain][] = V1BETA1_FIELDS.flatMap((name) => (spec[name] === undefined ? [] : [[name, spec[name]]]))
+  return { ...V1BETA1_DEFAULTS, ...Object.fromEntries(fields) }
 }

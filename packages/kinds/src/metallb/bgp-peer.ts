@@ -5,7 +5,7 @@ import { asn, immutable, namespacedMeta, noStatus, selectors, validations, viewC
 const text = (description: string) => z.string().describe(description).optional()
 const flag = (description: string) => z.boolean().describe(description).optional()
 
-const connectTime = validations(
+const connectTimeRules = validations(
   {
     rule: 'duration(self).getSeconds() >= 1 && duration(self).getSeconds() <= 65535',
     message: 'connectTime: from 1s to 65535s',
@@ -13,7 +13,7 @@ const connectTime = validations(
   { rule: 'duration(self).getMilliseconds() % 1000 == 0', message: 'connectTime: whole seconds' },
 )
 
-/** metallb.io/v1beta2 BGPPeer. The rules check which fields exclude each other. */
+/** metallb.io/v1beta2 BGPPeer. Fields that exclude each other are validated in core, and not here. */
 export const bgpPeerSchema = z
   .object({
     metadata: namespacedMeta,
@@ -36,7 +36,7 @@ export const bgpPeerSchema = z
         keepaliveTime: text('Time between keepalives, such as 30s. Absent: a third of the hold time.'),
         connectTime: z
           .string()
-          .meta(connectTime)
+          .meta(connectTimeRules)
           .describe('Longest time between attempts to connect, from 1s to 65535s in whole seconds. Absent: 10s.')
           .optional(),
         routerID: text('BGP identifier of this end, written as an IPv4 address.'),
@@ -69,8 +69,11 @@ export const bgpPeerSchema = z
 
 export type BGPPeerObject = z.output<typeof bgpPeerSchema>
 
-/** Its CRD permits a missing spec; the rules then name the missing fields. */
+/**
+ * Builds the view of a BGPPeer. The CRD permits a missing spec, which becomes an empty one so that validation can name the
+ * missing fields.
+ */
 export function viewBgpPeer({ metadata, spec }: BGPPeerObject): ConfigObject<BGPPeerSpec> {
-  const nothing = { myASN: 0, peerPort: 179, nodeSelectors: [], disableMP: false, dualStackAddressFamily: false }
-  return viewConfig({ metadata, spec: spec ?? nothing })
+  const emptySpec = { myASN: 0, peerPort: 179, nodeSelectors: [], disableMP: false, dualStackAddressFamily: false }
+  return viewConfig({ metadata, spec: spec ?? emptySpec })
 }

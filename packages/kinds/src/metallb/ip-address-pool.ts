@@ -12,7 +12,7 @@ const serviceAllocation = z.object({
   serviceSelectors: selectors.describe('Labels of Services that may use the pool; any selector may match.').optional(),
 })
 
-/** metallb.io/v1beta1 IPAddressPool with the defaults of its CRD. The rules interpret its addresses. */
+/** metallb.io/v1beta1 IPAddressPool with the defaults of its CRD. Its addresses stay strings here, and are parsed in core. */
 export const ipAddressPoolSchema = z
   .object({
     metadata: namespacedMeta,
@@ -35,13 +35,14 @@ export const ipAddressPoolSchema = z
       })
       .describe('Counted by the controller.')
       .optional()
-      .catch(undefined), // decides nothing; the CRD of MetalLB before 0.15 drops its fields
+      // An invalid status is ignored: no decision depends on it, and the CRD of MetalLB before 0.15 prunes its fields.
+      .catch(undefined),
   })
   .describe('A pool of addresses for Services of type LoadBalancer.')
 
 const INT64_MAX = 2n ** 63n - 1n
 
-/** The merge patch of an IPAddressPool's subresource `status`; its fields are int64. */
+/** Builds the merge patch of a pool's status. The counts are capped, because an IPv6 pool can exceed an int64. */
 export function poolStatusPatch({ assignedIPv4, assignedIPv6, availableIPv4, availableIPv6 }: WritePoolStatus): PlainObject {
   return {
     status: {

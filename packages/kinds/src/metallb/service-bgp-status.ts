@@ -25,12 +25,12 @@ export function bgpStatusObject(
   { service, node, peers }: WriteBgpStatus,
   { name, namespace, hash }: { name: string; namespace: string; hash: (text: string) => string },
 ): PlainObject {
-  const about = keyParts(service)
+  const serviceRef = keyParts(service)
   return {
     apiVersion: 'metallb.io/v1beta1',
     kind: 'ServiceBGPStatus',
     metadata: { name, namespace, labels: { ...statusLabels(service, node, hash), [MANAGED_BY]: 'clarion' } },
     spec: {},
-    status: { node, serviceName: about.name, serviceNamespace: about.namespace, peers: [...peers] },
+    status: { node, serviceName: serviceRef.name, serviceNamespace: serviceRef.namespace, peers: [...peers] },
   }
 }

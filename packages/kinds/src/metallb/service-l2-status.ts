@@ -28,15 +28,16 @@ export interface L2StatusView extends AnnouncingNode {
   readonly service: ServiceKey
 }
 
-/** Annotation: why an address of the Service is unanswered, or answered twice. */
+/** The annotation that says why no node answers for an IP of the Service, or that another machine answers too. */
 const UNANSWERED = 'clarion.dev/unanswered'
 /** Speakers up to 0.3 report a Service that no node answers for in an object without a status. This annotation has their node. */
 const REPORTED_BY = 'clarion.dev/reported-by'
-/** Annotation: why the addresses came to this node from another one. */
+/** The annotation that says why the Service's IPs moved to this node. */
 const LAST_MOVE = 'clarion.dev/last-move'
 
 /**
- * The node and interfaces that announce a Service, or why none does. Undefined for an object without a status yet: that is a second write.
+ * Returns the node and interfaces that announce a Service, or why none does. Returns undefined for a new object whose status,
+ * which takes a second write, is still missing.
  */
 export function viewL2Status({ metadata, status }: ServiceL2StatusObject): L2StatusView | undefined {
   const { labels, annotations } = metadata
@@ -57,12 +58,11 @@ export function viewL2Status({ metadata, status }: ServiceL2StatusObject): L2Sta
   }
 }
 
-/** ServiceL2Status in the namespace of the speakers. */
 export function l2StatusObject(
   { service, node, interfaces, unanswered, lastMove }: WriteL2Status,
   { name, namespace, hash }: { name: string; namespace: string; hash: (text: string) => string },
 ): PlainObject {
-  const about = keyParts(service)
+  const serviceRef = keyParts(service)
   const annotations = {
     ...(unanswered !== undefined && { [UNANSWERED]: unanswered }),
     ...(lastMove !== undefined && { [LAST_MOVE]: lastMove }),
@@ -79,19 +79,20 @@ export function l2StatusObject(
     spec: {},
     status: {
       node,
-      serviceName: about.name,
-      serviceNamespace: about.namespace,
-      interfaces: [...interfaces].sort().map((name) => ({ name })), // sorted: the order has no meaning, and must not look like a change
+      serviceName: serviceRef.name,
+      serviceNamespace: serviceRef.namespace,
+      // The names are sorted, so that another order does not look like a change.
+      interfaces: [...interfaces].sort().map((name) => ({ name })),
     },
   }
 }
 
 /** The labels by which MetalLB's users find the status objects of a node or a Service. */
 export function statusLabels(service: ServiceKey, node: string, hash: (text: string) => string): PlainObject {
-  const about = keyParts(service)
+  const serviceRef = keyParts(service)
   return {
     'metallb.io/node': labelValue(node, hash),
-    'metallb.io/service-name': labelValue(about.name, hash),
-    'metallb.io/service-namespace': labelValue(about.namespace, hash),
+    'metallb.io/service-name': labelValue(serviceRef.name, hash),
+    'metallb.io/service-namespace': labelValue(serviceRef.namespace, hash),
   }
 }

@@ -2,7 +2,7 @@ import { isAlias, isMap, isNode, isScalar, isSeq, LineCounter, type Node, type P
 import { isPlainObject, type Plain } from '../plain.ts'
 import { DEEPEST, streamYaml, TOO_DEEP } from './stream-yaml.ts'
 
-/** One object of a file and its first line. `broken`: why its YAML is no JSON value. */
+/** One object of a file, with its first line. If its YAML cannot be converted to JSON, `broken` says why. */
 export interface ParsedObject {
   readonly line: number
   readonly value: Plain
@@ -10,7 +10,7 @@ export interface ParsedObject {
   readonly misread?: readonly Misread[]
 }
 
-/** A value that is text here and something else for kubectl, at a place where the API server accepts only text. */
+/** An unquoted value, such as `yes` in a label, that kubectl reads as a boolean or number where the API server requires a string. */
 export interface Misread {
   readonly line: number
   readonly key: string
@@ -25,18 +25,17 @@ export interface YamlProblem {
 export type ParsedYaml = { readonly objects: readonly ParsedObject[] } | { readonly problems: readonly YamlProblem[] }
 
 const MAX_PROBLEMS = 10
-const MARKS = /^\uFEFF/gm // byte-order marks: of the file, and of files that were joined
-const JSON_IN_A_ROW = /(\}\s*\n)(?=\{)/g // as jq prints it, and as kubectl reads it: without a separator
+/** Concatenated files can have a byte-order mark at the start of any line. */
+const BYTE_ORDER_MARKS = /^\uFEFF/gm
+/** Matches between JSON objects that follow each other without `---`. jq prints them so, and kubectl accepts that. */
+const JSON_OBJECT_BOUNDARY = /(\}\s*\n)(?=\{)/g
 
-/**
- * The objects of a YAML or JSON text, several documents and `List`s flattened, or its faults. Messages never quote the text: it may have a
- * secret.
- */
+/** Parses YAML or JSON into a flat list of objects, from all documents and `List`s. Messages quote no values, which may be secret. */
 export function parseYaml(text: string): ParsedYaml {
-  const source = text.replace(MARKS, '').replace(JSON_IN_A_ROW, '$1--- ')
+  const source = text.replace(BYTE_ORDER_MARKS, '').replace(JSON_OBJECT_BOUNDARY, '$1--- ')
   const parsed = parseDocuments(source)
   if ('objects' in parsed && parsed.objects.length > 0) return parsed
-  // Lines that end in a lone CR are one line, which may be a comment.
+  // Look for a cause even if the text seems empty: with lone CRs as line ends, a leading comment swallows the whole file.
   const cause = findCause(source, 'problems' in parsed ? CAUSES : [LONE_CR])
   return cause === undefined ? parsed : { problems: [cause] }
 }
@@ -53,7 +52,7 @@ function parseDocuments(source: string): ParsedYaml {
     else {
       const { contents, errors } = piece.document
       const [error] = errors // the others mostly follow from the first
-      if (error !== undefined) problems.push({ line: lineAt(error.pos[0]), message: unquoted(error.message) })
+      if (error !== undefined) problems.push({ line: lineAt(error.pos[0]), message: withoutQuotedSource(error.message) })
       else if (contents !== null) objects.push(objectsOf(contents, lineAt, (item) => itemsByOffset.get(item.range?.[0])))
     }
     if (problems.length === MAX_PROBLEMS) break
@@ -64,7 +63,7 @@ function parseDocuments(source: string): ParsedYaml {
 type Cause = readonly [sign: RegExp, message: string]
 
 const NO_BREAK_SPACE = 'has a no-break space (U+00A0), as text from a web page may: replace it with an ordinary space'
-/** With no-break spaces, `- a` and `a: b` are valid YAML: each is one text. */
+/** Matches `- a` or `a: b` with a no-break space. YAML takes each for one valid string, so the parser reports no error. */
 const SYNTAX_AS_TEXT = /^(-|[a-z]\w*:)?\u00A0/
 const LONE_CR: Cause = [/\r[^\r\n]/, 'a line ends in a lone carriage return: save the file with LF or CRLF line ends']
 
@@ -77,23 +76,23 @@ const CAUSES: readonly Cause[] = [
 ]
 
 function findCause(source: string, causes: readonly Cause[]): YamlProblem | undefined {
-  for (const [sign, message] of causes) {
-    const offset = source.search(sign)
+  for (const [pattern, message] of causes) {
+    const offset = source.search(pattern)
     if (offset >= 0) return { line: source.slice(0, offset).split('\n').length, message }
   }
   return undefined
 }
 
-/** The parser ends some messages with the faulty text. */
-function unquoted(message: string): string {
+/** Removes the source text that ends some of the parser's messages, because it may be secret. */
+function withoutQuotedSource(message: string): string {
   return message.replace(/: ".*"$/s, '')
 }
 
-/** `readBefore` returns an entry of `items` that came before its document. */
+/** Returns the objects of one document. `findStreamedItem` returns an entry of `items` that `streamYaml` has yielded separately. */
 function objectsOf(
   contents: ParsedNode,
   lineAt: (offset: number) => number,
-  readBefore: (item: Node) => ParsedObject | undefined,
+  findStreamedItem: (item: Node) => ParsedObject | undefined,
 ): readonly ParsedObject[] {
   const anchors = new Map<string, Node>()
   const items = isMap(contents) ? contents.get('items', true) : undefined
@@ -103,10 +102,12 @@ function objectsOf(
   }
   for (const { value } of contents.items) {
     if (value === items) break
-    if (value !== null) plainValue(value, anchors) // the items may refer to it
+    // This call only collects anchors, to which the items may refer.
+    if (value !== null) plainValue(value, anchors)
   }
-  const entries = items.items.filter(isNode).map((item) => readBefore(item) ?? objectOf(item, lineAt, anchors))
+  const entries = items.items.filter(isNode).map((item) => findStreamedItem(item) ?? objectOf(item, lineAt, anchors))
   if (isList(contents.get('kind', true))) return entries
+  // The object has `items` but is no List, so the streamed entries are put back into it.
   const whole = entries.find(({ broken }) => broken !== undefined) ?? objectOf(contents, lineAt, new Map())
   return [isPlainObject(whole.value) ? { ...whole, value: { ...whole.value, items: entries.map(({ value }) => value) } } : whole]
 }
@@ -122,7 +123,7 @@ function objectOf(node: Node, lineAt: (offset: number) => number, anchors: Map<s
   return { line: lineAt(node.range?.[0] ?? 0), value: result.plain, ...(misread.length > 0 && { misread }) }
 }
 
-const MAX_FROM_ALIASES = 2_000 // nodes that an object may gain by repeated anchors
+const MAX_NODES_FROM_ALIASES = 2_000
 
 /** The value, or why the node is no JSON value and where. */
 type PlainResult =
@@ -130,16 +131,16 @@ type PlainResult =
   | { readonly broken: string; readonly offset: number }
 
 /**
- * A YAML node as the JSON value an API server would see. Members that are null count as left out. It is bounded: deep nesting, aliases
- * inside their own anchor and aliases of aliases end in a fault. Strings are copies, so that no view keeps a file's text in memory.
- * `anchors`: those of earlier nodes in the document; new ones are added.
+ * Converts a YAML node to the JSON value that an API server would see, without null members. Deep nesting and recursive or
+ * exploding aliases are errors. Strings are copied, so that no view keeps the file's text in memory. `anchors` has the anchors of
+ * earlier nodes in the document, and gets the new ones.
  */
 function plainValue(node: Node, anchors: Map<string, Node>): PlainResult {
   const misread: (Omit<Misread, 'line'> & { readonly offset: number })[] = []
-  let fromAliases = 0
+  let nodesFromAliases = 0
 
   /** `key` is the node's own key, and `parent` the key of the map that has it. */
-  function read(node: unknown, depth: number, repeated: boolean, key = '', parent = ''): Plain {
+  function read(node: unknown, depth: number, isInAlias: boolean, key = '', parent = ''): Plain {
     if (node === null || node === undefined) return null
     if (isAlias(node)) {
       const target = anchors.get(node.source)
@@ -148,14 +149,14 @@ function plainValue(node: Node, anchors: Map<string, Node>): PlainResult {
     }
     if (!isScalar(node) && !isMap(node) && !isSeq(node)) throw new Refused('neither text, number, list nor map', node)
     if (depth > DEEPEST) throw new Refused(TOO_DEEP, node)
-    if (repeated && ++fromAliases > MAX_FROM_ALIASES) throw new Refused('aliases that multiply without end', node)
-    if (!repeated && node.anchor !== undefined) anchors.set(node.anchor, node)
-    if (isSeq(node)) return node.items.map((item) => read(item, depth + 1, repeated))
+    if (isInAlias && ++nodesFromAliases > MAX_NODES_FROM_ALIASES) throw new Refused('aliases that multiply without end', node)
+    if (!isInAlias && node.anchor !== undefined) anchors.set(node.anchor, node)
+    if (isSeq(node)) return node.items.map((item) => read(item, depth + 1, isInAlias))
     if (isScalar(node)) {
       if (node.type !== 'PLAIN' || typeof node.value !== 'string') return scalar(node.value, node)
-      if (!TEXTS.has(parent) && SYNTAX_AS_TEXT.test(node.value)) throw new Refused(NO_BREAK_SPACE, node)
-      if (FLAGS.has(key)) return flagOr(node.value)
-      const as = TEXTS.has(parent) ? kubectlReads(node.value) : undefined
+      if (!STRING_MAPS.has(parent) && SYNTAX_AS_TEXT.test(node.value)) throw new Refused(NO_BREAK_SPACE, node)
+      if (BOOLEAN_FIELDS.has(key)) return parseBooleanOrKeep(node.value)
+      const as = STRING_MAPS.has(parent) ? typeForKubectl(node.value) : undefined
       if (as !== undefined) misread.push({ offset: node.range?.[0] ?? 0, key: copy(key), as })
       return copy(node.value)
     }
@@ -167,24 +168,27 @@ function plainValue(node: Node, anchors: Map<string, Node>): PlainResult {
       if (name.startsWith('\u00A0')) throw new Refused(NO_BREAK_SPACE, pair.key)
       if (name === '__proto__') throw new Refused('a key named __proto__', pair.key)
       if (name === '<<' && isScalar(pair.key) && pair.key.type === 'PLAIN') {
-        for (const [mergedName, value] of membersToMerge(pair.value, depth, repeated, key)) {
+        for (const [mergedName, value] of membersToMerge(pair.value, depth, isInAlias, key)) {
           members.set(mergedName, value)
           merged.add(mergedName)
         }
         continue
       }
-      if (members.has(name) && !merged.delete(name)) throw new Refused(`the key ${short(name)} twice`, pair.key)
-      members.set(copy(name), read(pair.value, depth + 1, repeated, name, key))
+      if (members.has(name) && !merged.delete(name)) throw new Refused(`the key ${truncateKey(name)} twice`, pair.key)
+      members.set(copy(name), read(pair.value, depth + 1, isInAlias, name, key))
     }
     for (const [name, value] of members) if (value === null) members.delete(name)
     return Object.fromEntries(members)
   }
 
-  /** What `<<` adds to a map, as for kubectl: it replaces earlier members, and the first of several maps counts. */
-  function membersToMerge(node: unknown, depth: number, repeated: boolean, key: string): readonly [string, Plain][] {
+  /**
+   * Returns the members that a merge key `<<` adds. As with kubectl, they replace earlier members, and the first of several maps
+   * wins.
+   */
+  function membersToMerge(node: unknown, depth: number, isInAlias: boolean, key: string): readonly [string, Plain][] {
     const maps = isSeq(node) ? node.items.toReversed() : [node]
     return maps.flatMap((map) => {
-      const value = read(map, depth + 1, repeated, key)
+      const value = read(map, depth + 1, isInAlias, key)
       if (!isPlainObject(value)) throw new Refused('a merge key (<<) without a map', node)
       return Object.entries(value)
     })
@@ -199,7 +203,7 @@ function plainValue(node: Node, anchors: Map<string, Node>): PlainResult {
 }
 
 /** Boolean fields of the kinds that people write. */
-const FLAGS: ReadonlySet<string> = new Set([
+const BOOLEAN_FIELDS: ReadonlySet<string> = new Set([
   'allocateLoadBalancerNodePorts',
   'autoAssign',
   'avoidBuggyIPs',
@@ -214,17 +218,17 @@ const FLAGS: ReadonlySet<string> = new Set([
 const TRUE = /^(y|Y|yes|Yes|YES|on|On|ON)$/
 const FALSE = /^(n|N|no|No|NO|off|Off|OFF)$/
 
-/** kubectl reads YAML 1.1, where `no` without quotes is false. In other fields it stays text here. */
-function flagOr(value: string): Plain {
+/** Parses the value of a boolean field as kubectl does. It uses YAML 1.1, where an unquoted `no` is false. */
+function parseBooleanOrKeep(value: string): Plain {
   return TRUE.test(value) || (FALSE.test(value) ? false : value)
 }
 
 /** Maps whose values are text in every kind. */
-const TEXTS: ReadonlySet<string> = new Set(['annotations', 'labels', 'matchLabels', 'selector', 'stringData'])
+const STRING_MAPS: ReadonlySet<string> = new Set(['annotations', 'labels', 'matchLabels', 'selector', 'stringData'])
 /** YAML 1.1 also has binary numbers, and underscores in all of them. */
 const NUMBER = /^[-+]?(?:0b[01]+|0x[\da-f]+|\d+\.?\d*(?:e[-+]?\d+)?)$/i
 
-function kubectlReads(text: string): Misread['as'] | undefined {
+function typeForKubectl(text: string): Misread['as'] | undefined {
   if (TRUE.test(text) || FALSE.test(text)) return 'boolean'
   return /^[-+\d]/.test(text) && NUMBER.test(text.replaceAll('_', '')) ? 'number' : undefined
 }
@@ -245,11 +249,11 @@ function scalar(value: unknown, node: Node): Plain {
   throw new Refused('a number that JSON does not have', node)
 }
 
-/** A copy of a string: a substring keeps its whole source text in memory. Short ones are copies already. */
+/** Copies a string, because in V8 a substring keeps its whole source in memory. Below 13 characters, V8 has copied it already. */
 function copy(text: string): string {
   return text.length < 13 ? text : Buffer.from(text).toString()
 }
 
-function short(key: string): string {
+function truncateKey(key: string): string {
   return key.length <= 60 ? key : `${key.slice(0, 60)}…`
 }

@@ -6,55 +6,58 @@ import { Composer, CST, type Document, Lexer, type LineCounter, type ParsedNode,
 
 export type YamlPiece =
   | { readonly document: Document.Parsed }
-  /** An entry of `items` comes before its document, which has an empty map at the same offset. */
+  /** One entry of `items`. It is yielded before its document, which then has an empty map at the entry's offset. */
   | { readonly item: ParsedNode }
   /** The text exceeds a limit, and no piece follows. */
   | { readonly exceeded: string; readonly offset: number }
 
 export const DEEPEST = 64 // Kubernetes' own objects have at most about twenty levels
 export const TOO_DEEP = `nested more than ${DEEPEST} levels deep`
-/** Up to this depth the other objects of the text are still read. The parser calls itself for each level. */
-const DEEPEST_PARSED = 256
-/** Keys, values, punctuation and spaces are tokens. This is enough for about 50,000 lines. */
+/**
+ * Beyond this depth the whole text is given up, because the parser is recursive. Below it, only the too deeply nested object
+ * fails.
+ */
+const MAX_PARSER_DEPTH = 256
+/** The limit of one object, enough for about 50,000 lines. Keys, values, punctuation and spaces are tokens. */
 const MAX_TOKENS = 500_000
 const MAX_OBJECTS = 100_000
 
 // The check for repeated keys is quadratic in the size of a map, so the caller does it.
 const OPTIONS = { prettyErrors: false, uniqueKeys: false, logLevel: 'silent' } as const
 /** An entry that uses anchors, aliases or directives cannot be read without its document. */
-const BINDS_ENTRIES = /^[&*%]/
+const ANCHOR_ALIAS_OR_DIRECTIVE = /^[&*%]/
 
 export function* streamYaml(source: string, lines: LineCounter): Generator<YamlPiece> {
   const parser = new Parser(lines.addNewLine)
   const composer = new Composer(OPTIONS)
-  let objects = 0
-  let tokens = 0
-  let areEntriesBound = false
+  let objectCount = 0
+  let tokenCount = 0
+  let itemsNeedDocument = false
   let lastItem: MapToken | undefined
   lines.addNewLine(0)
   for (const lexeme of new Lexer().lex(source)) {
-    areEntriesBound ||= BINDS_ENTRIES.test(lexeme)
+    itemsNeedDocument ||= ANCHOR_ALIAS_OR_DIRECTIVE.test(lexeme)
     for (const token of parser.next(lexeme)) {
-      if (token.type === 'document') [objects, tokens, areEntriesBound] = [objects + 1, 0, false]
+      if (token.type === 'document') [objectCount, tokenCount, itemsNeedDocument] = [objectCount + 1, 0, false]
       for (const document of composer.next(token)) yield { document }
     }
     const item = lastCompleteItem(parser.stack)
     if (item !== undefined && item !== lastItem) {
       lastItem = item
-      objects++
-      tokens = 0
-      if (!areEntriesBound) yield* takeItem(item)
+      objectCount++
+      tokenCount = 0
+      if (!itemsNeedDocument) yield* detachItem(item)
     }
-    const exceeded = exceededLimit(parser.stack.length, ++tokens, objects)
+    const exceeded = exceededLimit(parser.stack.length, ++tokenCount, objectCount)
     if (exceeded !== undefined) return yield { exceeded, offset: parser.offset }
   }
   for (const document of composer.compose(parser.end())) yield { document }
 }
 
-function exceededLimit(depth: number, tokens: number, objects: number): string | undefined {
-  if (depth > DEEPEST_PARSED) return TOO_DEEP
-  if (tokens > MAX_TOKENS) return `an object is too large: the limit is ${MAX_TOKENS} YAML tokens`
-  return objects > MAX_OBJECTS ? `too many objects: the limit is ${MAX_OBJECTS} in one file` : undefined
+function exceededLimit(depth: number, tokenCount: number, objectCount: number): string | undefined {
+  if (depth > MAX_PARSER_DEPTH) return TOO_DEEP
+  if (tokenCount > MAX_TOKENS) return `an object is too large: the limit is ${MAX_TOKENS} YAML tokens`
+  return objectCount > MAX_OBJECTS ? `too many objects: the limit is ${MAX_OBJECTS} in one file` : undefined
 }
 
 type MapToken = CST.BlockMap | CST.FlowCollection
@@ -72,10 +75,13 @@ function lastCompleteItem([, top, list]: readonly CST.Token[]): MapToken | undef
   return isMapToken(token) ? token : undefined
 }
 
-/** An entry with a syntax error stays in its document, which then reports the error. */
-function* takeItem(value: MapToken): Generator<YamlPiece> {
-  const [alone] = new Composer(OPTIONS).compose([{ type: 'document', offset: value.offset, start: [], value }])
-  if (!alone?.contents || alone.errors.length > 0) return
+/**
+ * Yields an entry, and empties it in the syntax tree to free its memory. One with a syntax error stays, so that its document
+ * reports it.
+ */
+function* detachItem(value: MapToken): Generator<YamlPiece> {
+  const [itemDocument] = new Composer(OPTIONS).compose([{ type: 'document', offset: value.offset, start: [], value }])
+  if (!itemDocument?.contents || itemDocument.errors.length > 0) return
   value.items = []
-  yield { item: alone.contents }
+  yield { item: itemDocument.contents }
 }
