@@ -16,39 +16,39 @@ const METALLB_OPERATOR_KIND = 'MetalLB'
 /** The limit of the warnings in one list, so that one object cannot flood the output. */
 const MAX_UNKNOWN_FIELDS = 10
 
-/** Sentences that name the object. */
+/** Returns the warnings about one object, each beginning with `Kind/name`. */
 export function unknownIn(object: Plain): readonly string[] {
-  const [apiVersion = '', kind = ''] = [textAt(object, 'apiVersion'), textAt(object, 'kind')]
+  const kind = textAt(object, 'kind') ?? ''
+  const name = textAt(object, 'metadata', 'name') ?? ''
+  return findWarnings(object, kind).map((warning) => `${kind}/${name}: ${warning}`)
+}
+
+function findWarnings(object: Plain, kind: string): readonly string[] {
+  const apiVersion = textAt(object, 'apiVersion') ?? ''
   const group = apiVersion.slice(0, Math.max(0, apiVersion.indexOf('/')))
-  const name = `${kind}/${textAt(object, 'metadata', 'name') ?? ''}`
   const isOldConfig = kind === 'ConfigMap' && /^\s*address-pools\s*:/m.test(textAt(object, 'data', 'config') ?? '')
-  if (isOldConfig || (group === 'metallb.io' && kind === 'AddressPool')) {
-    return [
-      `${name}: only MetalLB up to ${isOldConfig ? '0.12' : '0.14'} reads it; \`clarion convert\` makes IPAddressPools of it`,
-    ]
+  if (isOldConfig || (group === 'metallb.io' && kind === 'AddressPool'))
+    return [`only MetalLB up to ${isOldConfig ? '0.12' : '0.14'} reads it; \`clarion convert\` makes IPAddressPools of it`]
+
+  const annotations = textsOf(at(object, 'metadata', 'annotations'))
+  const annotationWarnings = unknownAnnotations({ annotations, labels: textsOf(at(object, 'metadata', 'labels')) })
+  if (!OUR_GROUPS.includes(group)) {
+    const isService = kind === 'Service' && apiVersion === 'v1'
+    const serviceWarnings = isService ? checkService(object, annotations) : checkMistypedService(apiVersion, kind)
+    return [...checkApiVersion(apiVersion, kind), ...annotationWarnings, ...serviceWarnings]
   }
-  const textsAt = (field: string) => textsOf(at(object, 'metadata', field))
-  const annotations = textsAt('annotations')
-  const texts = [
-    ...unknownAnnotations({ annotations, labels: textsAt('labels') }),
-    ...(kind === 'Service' && apiVersion === 'v1' ? checkService(object, annotations) : checkMistypedService(apiVersion, kind)),
-    ...(OUR_GROUPS.includes(group) ? strayFields(at(object, 'metadata'), METADATA_FIELDS, 'metadata.') : []),
-  ]
-  if (!OUR_GROUPS.includes(group)) return [...checkApiVersion(apiVersion, kind), ...texts].map((text) => `${name}: ${text}`)
-  const known = Object.entries(KINDS).filter(([, { apiVersion: kindVersion }]) => kindVersion.startsWith(`${group}/`))
-  const found = known.find(([knownKind]) => knownKind === kind)
+
   if (kind === METALLB_OPERATOR_KIND) return []
-  if (found === undefined) {
-    return [
-      `${name}: ${group} has no kind ${kind}${didYouMean(
-        kind,
-        known.map(([knownKind]) => knownKind),
-      )}`,
-    ]
-  }
-  const schema = isPlainObject(object) && isOldBgpPeer(object) ? bgpPeerV1beta1Schema : found[1].schema
-  const fields = unknownFields(object, jsonSchemaOf(schema), '')
-  return [...texts, ...fields, ...checkSecretNamespace(object)].slice(0, MAX_UNKNOWN_FIELDS).map((text) => `${name}: ${text}`)
+  const kindsOfGroup = new Map(Object.entries(KINDS).filter(([, entry]) => entry.apiVersion.startsWith(`${group}/`)))
+  const definition = kindsOfGroup.get(kind)
+  if (definition === undefined) return [`${group} has no kind ${kind}${didYouMean(kind, [...kindsOfGroup.keys()])}`]
+  const schema = isPlainObject(object) && isOldBgpPeer(object) ? bgpPeerV1beta1Schema : definition.schema
+  return [
+    ...annotationWarnings,
+    ...strayFields(at(object, 'metadata'), METADATA_FIELDS, 'metadata.'),
+    ...unknownFields(object, jsonSchemaOf(schema), ''),
+    ...checkSecretNamespace(object),
+  ].slice(0, MAX_UNKNOWN_FIELDS)
 }
 
 /** Speakers read the password of a BGPPeer only in their own namespace, as MetalLB's do. */

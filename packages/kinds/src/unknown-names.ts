@@ -26,6 +26,7 @@ export const isKnownAnnotation = (name: string): boolean => name === BACKUP || K
 /** How many items of one object are named in messages. It may have thousands of annotations, and each costs a search and an event. */
 export const MAX_NAMED = 5
 const MAX_NAME_LENGTH = 100
+const MAX_TYPO_DISTANCE = 2
 
 interface Metadata {
   readonly annotations: Readonly<Record<string, string>>
@@ -51,22 +52,21 @@ export function didYouMean(name: string, known: readonly string[]): string {
   return likely === undefined ? '' : `: did you mean ${likely}?`
 }
 
-export const isMistyped = (name: string, meant: string): boolean => distance(normalize(name), normalize(meant)) <= 2
+export const isMistyped = (name: string, meant: string): boolean =>
+  distance(normalize(name), normalize(meant)) <= MAX_TYPO_DISTANCE
 
-/** Undefined if none is similar. */
+/** Finds the known name that was probably meant: by a typo, else by a common beginning, else by a common word under the same prefix. */
 function likelyName(name: string, known: readonly string[]): string | undefined {
+  const normalized = normalize(name)
   const [nearest] = known
-    .map((candidate) => ({ one: candidate, far: distance(normalize(name), normalize(candidate)) }))
-    .sort((a, b) => a.far - b.far)
-  if (nearest !== undefined && nearest.far <= 2) return nearest.one
-  return (
-    known.find(
-      (candidate) => normalize(candidate).startsWith(normalize(name)) || normalize(name).startsWith(normalize(candidate)),
-    ) ??
-    known.find(
-      (candidate) => groupOf(candidate) === groupOf(name) && wordsOf(candidate).some((word) => wordsOf(name).includes(word)),
-    )
-  )
+    .map((candidate) => ({ candidate, edits: distance(normalized, normalize(candidate)) }))
+    .sort((a, b) => a.edits - b.edits)
+  if (nearest !== undefined && nearest.edits <= MAX_TYPO_DISTANCE) return nearest.candidate
+  const beginsAlike = (candidate: string) =>
+    normalize(candidate).startsWith(normalized) || normalized.startsWith(normalize(candidate))
+  const sharesWord = (candidate: string) =>
+    groupOf(candidate) === groupOf(name) && wordsOf(candidate).some((word) => wordsOf(name).includes(word))
+  return known.find(beginsAlike) ?? known.find(sharesWord)
 }
 
 const groupOf = (name: string): string => name.slice(0, Math.max(0, name.indexOf('/')))
@@ -81,7 +81,7 @@ const normalize = (name: string): string => name.toLowerCase().replaceAll(/[-_]/
 
 /** Returns the Levenshtein distance, or infinity if the lengths alone rule out a typo. */
 function distance(a: string, b: string): number {
-  if (Math.abs(a.length - b.length) > 2) return Number.POSITIVE_INFINITY
+  if (Math.abs(a.length - b.length) > MAX_TYPO_DISTANCE) return Number.POSITIVE_INFINITY
   let row = Array.from({ length: b.length + 1 }, (_, i) => i)
   for (const [i, letter] of [...a].entries()) {
     const next = [i + 1]

@@ -117,7 +117,8 @@ export function viewClaim({ metadata, spec, status }: AddressClaimObject): Claim
   // The controller writes `since` with each phase. A claim without it has lost its status in a backup.
   const isRestored = status.phase === 'Assigned' && status.since === undefined
   const phase = isRestored && spec.holders.length === 0 ? 'Resting' : status.phase
-  const cooldown = phase === 'Resting' ? cooldownOf((isRestored && readBackup(backup, claimStatus)) || status) : undefined
+  const savedStatus = isRestored && phase === 'Resting' ? readBackup(backup, claimStatus) : undefined
+  const cooldown = phase === 'Resting' ? cooldownOf(savedStatus ?? status) : undefined
   const lacksAllHolders = phase === 'Assigned' && spec.holders[0]?.allHolders !== holdersText(spec.holders)
   const lacksCooldownCopy = cooldown !== undefined && (isRestored || backup !== JSON.stringify(cooldownStatus(cooldown)))
   const metRequests = readMetRequests(metadata.annotations)
@@ -125,16 +126,7 @@ export function viewClaim({ metadata, spec, status }: AddressClaimObject): Claim
     address,
     pool: spec.pool,
     sharing: spec.sharing?.key ? spec.sharing : undefined,
-    holders:
-      phase === 'Resting'
-        ? []
-        : spec.holders.map(({ namespace, name, uid, ports, releasing }) => ({
-            service: serviceKey(namespace, name),
-            uid,
-            ports: portTexts(ports ?? []),
-            ...(metRequests?.[uid] && { met: metRequests[uid] }),
-            ...(releasing !== undefined && { releasing }),
-          })),
+    holders: phase === 'Resting' ? [] : spec.holders.map((entry) => viewHolder(entry, metRequests?.[entry.uid])),
     phase,
     cooldown,
     ...((lacksAllHolders || lacksCooldownCopy) && { isIncomplete: true }),
@@ -143,6 +135,16 @@ export function viewClaim({ metadata, spec, status }: AddressClaimObject): Claim
     resourceVersion: metadata.resourceVersion ?? '0',
   }
   return withRestoreNotes(view, metadata.annotations)
+}
+
+function viewHolder({ namespace, name, uid, ports, releasing }: z.output<typeof holder>, met: Holder['met']): Holder {
+  return {
+    service: serviceKey(namespace, name),
+    uid,
+    ports: portTexts(ports ?? []),
+    ...(met && { met }),
+    ...(releasing !== undefined && { releasing }),
+  }
 }
 
 /** Reads the cooldown from a claim's status. Without `restsUntil`, it counts as expired. */

@@ -1,21 +1,22 @@
 /**
- * The annotation in which `clarion netbox` reports on its exclusion, as JSON. Earlier releases ignore it.
+ * `clarion netbox` maintains one AddressReservation of mode Exclude per pool, with the IPs that NetBox forbids. It reports each sync
+ * ("pass") in this JSON annotation of that exclusion, which older releases ignore. `NetBoxReport` in core defines the fields. These are the
+ * reasons for them:
  *
- * - An address with a person's data is listed under `kept` in the report, also while it is in use. The next Service could take it
- *   between its release and the next pass.
- * - The report remembers the last Services of a kept address. A person may have replaced the description. A new description of an
- *   unused address ends that memory, and data that is added after the release begins none.
- * - The report lists the records of other machines under `foreign`, and what ranges close under `blocked`. They come before a restored
- *   claim. The exclusion alone cannot tell them from the former cluster's records.
- * - A pool with spares gives only addresses in the report's `seen`, which is written with the exclusion. The exclusion says nothing
- *   about a range that was added since, or about a pool whose annotation no pass can read.
- * - A report without `seen` covers the whole pool if it has a good pass. Pools that 0.6 has synced keep assigning after the upgrade.
- * - `clarion restore` removes `seen` and the time of the last pass. The former cluster may have used its spares since the backup.
- *   Other backup tools keep both.
- * - The report lists under `refills` the families that can get more spares. A Service waits for those, but goes on to the next pool if
- *   the range is really full.
+ * - `kept` lists an IP whose record has data that a person has entered, even while the IP is in use. Otherwise the next Service could
+ *   take it between its release and the next sync.
+ * - `kept` also remembers the IP's last Services, because a person may have replaced the description that named them. They are forgotten
+ *   when an unused IP gets a new description, and are not recorded if the data is added after the release.
+ * - `foreign` (records of other machines) and `blocked` (NetBox ranges) take precedence over a restored claim. The exclusion alone cannot
+ *   tell them from the records of the cluster that was backed up.
+ * - A pool with "spares", which are free IPs recorded in NetBox in advance, assigns only from the ranges in `seen`. The exclusion says
+ *   nothing about a range that was added after the sync, or about a pool whose annotation no sync can parse.
+ * - Without `seen`, a report with a successful sync covers the whole pool, so that pools synced by 0.6 keep assigning after an upgrade.
+ * - `clarion restore` removes `seen` and `lastPass`, because the old cluster may have used its spares since the backup. Other backup
+ *   tools keep both.
+ * - `refills` lists the families that can get more spares. A Service waits for those, but tries the next pool if the range is really full.
  *
- * A controller of 0.5 ignores `kept` and does not wait. A pass of 0.5 drops `kept`, and resets a status that a person has changed.
+ * A controller of 0.5 ignores `kept` and does not wait. A sync of 0.5 drops `kept`, and resets a status that a person has changed.
  */
 import type { NetBoxReport } from '@clarion/core'
 import * as z from 'zod'

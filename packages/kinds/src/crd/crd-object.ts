@@ -4,7 +4,7 @@ import { type Column, type ConversionWebhook, DEFINITIONS, type Definition, type
 import { structuralSchema } from './structural.ts'
 
 /** The CustomResourceDefinition of a kind, as it is applied. */
-export function crdObject({ group, kind, plural, scope, statusApart, versions, conversion }: Definition): PlainObject {
+export function crdObject({ group, kind, plural, scope, hasStatusSubresource, versions, conversion }: Definition): PlainObject {
   return {
     apiVersion: 'apiextensions.k8s.io/v1',
     kind: 'CustomResourceDefinition',
@@ -13,7 +13,7 @@ export function crdObject({ group, kind, plural, scope, statusApart, versions, c
       group,
       names: { kind, listKind: `${kind}List`, plural, singular: kind.toLowerCase() },
       scope,
-      versions: versions.map((version) => versionObject(version, statusApart)),
+      versions: versions.map((version) => versionObject(version, hasStatusSubresource)),
       ...(conversion === undefined ? {} : { conversion: conversionObject(conversion) }),
     },
   }
@@ -25,13 +25,13 @@ function conversionObject({ namespace, service, path }: ConversionWebhook): Plai
   return { strategy: 'Webhook', webhook: { clientConfig, conversionReviewVersions: ['v1', 'v1beta1'] } }
 }
 
-function versionObject({ name, schema, columns, stored, deprecated }: Version, statusApart: boolean): PlainObject {
+function versionObject({ name, schema, columns, stored, deprecated }: Version, hasStatusSubresource: boolean): PlainObject {
   return {
     name,
     served: true,
     storage: stored,
     ...(deprecated === undefined ? {} : { deprecated: true, deprecationWarning: deprecated }),
-    ...(statusApart ? { subresources: { status: {} } } : {}),
+    ...(hasStatusSubresource ? { subresources: { status: {} } } : {}),
     ...(columns.length === 0 ? {} : { additionalPrinterColumns: columns.map(columnObject) }),
     schema: { openAPIV3Schema: structuralSchema(schema) },
   }

@@ -22,7 +22,7 @@ const wide = (column: Column): Column => ({ ...column, priority: 10 })
 /** Returns the JSONPath of the reason of the condition with this type. */
 const reasonOf = (type: string) => `.status.conditions[?(@.type=="${type}")].reason`
 
-const metallb = { group: 'metallb.io', scope: 'Namespaced', statusApart: true } as const
+const metallb = { group: 'metallb.io', scope: 'Namespaced', hasStatusSubresource: true } as const
 const v1beta1 = { name: 'v1beta1', stored: true } as const
 
 const peerColumns = [
@@ -151,7 +151,7 @@ export const DEFINITIONS = [
     kind: 'AddressClaim',
     plural: 'addressclaims',
     scope: 'Cluster',
-    statusApart: false,
+    hasStatusSubresource: false,
     versions: [
       {
         name: 'v1alpha1',
@@ -175,7 +175,7 @@ export const DEFINITIONS = [
     kind: 'AddressReservation',
     plural: 'addressreservations',
     scope: 'Cluster',
-    statusApart: true,
+    hasStatusSubresource: true,
     versions: [
       {
         name: 'v1alpha1',
@@ -199,7 +199,7 @@ export const DEFINITIONS = [
     kind: 'AddressQuota',
     plural: 'addressquotas',
     scope: 'Cluster',
-    statusApart: true,
+    hasStatusSubresource: true,
     versions: [
       {
         name: 'v1alpha1',
@@ -226,7 +226,7 @@ export interface Definition {
   readonly kind: string
   readonly plural: string
   readonly scope: 'Namespaced' | 'Cluster'
-  readonly statusApart: boolean
+  readonly hasStatusSubresource: boolean
   readonly versions: readonly Version[]
   /** The webhook that converts between versions. Without one, the API server changes only `apiVersion`. */
   readonly conversion?: ConversionWebhook

@@ -24,10 +24,9 @@ export const nodeSchema = z.object({
 export type NodeObject = z.output<typeof nodeSchema>
 
 export function viewNode({ metadata, spec, status }: NodeObject): NodeView {
-  const addresses = status.addresses.flatMap(({ address }) => parseIp(address) ?? []) // a host name is no address
-  const networks = [...addresses.map((ip) => `${ip}/${BITS[familyOf(ip)]}`), ...spec.podCIDRs].flatMap(
-    (text) => parseCidr(text) ?? [],
-  )
+  const addresses = status.addresses.flatMap(({ address }) => parseIp(address) ?? []) // This skips host names.
+  const hostCidrs = addresses.map((ip) => `${ip}/${BITS[familyOf(ip)]}`)
+  const networks = [...hostCidrs, ...spec.podCIDRs].flatMap((text) => parseCidr(text) ?? [])
   const hasTaint = (name: string) => spec.taints.some(({ key }) => key === name)
   return {
     name: metadata.name,

@@ -78,7 +78,8 @@ export function viewSpeakerPod({ metadata, spec, status }: PodObject): SpeakerPo
   const nodeIps = spec.hostNetwork ? [status.hostIP, ...status.hostIPs.map(({ ip }) => ip)].map(parseIp) : []
   const ip = nodeIps.find((address) => address !== undefined && familyOf(address) === familyOf(podIp)) ?? podIp
   const unready = status.conditions.find(({ type, status }) => type === 'Ready' && status !== 'True')
-  const state = metadata.deletionTimestamp !== undefined ? 'terminating' : unready === undefined ? 'ready' : 'starting'
+  const readiness = unready === undefined ? 'ready' : 'starting'
+  const state = metadata.deletionTimestamp === undefined ? readiness : 'terminating'
   const port = Number(spec.containers.map(findGossipPort).find((text) => text !== undefined))
   const speaker = speakerAmong(spec.containers)
   const { limits } = speaker?.resources ?? {}
@@ -117,7 +118,8 @@ const runsMetalLB = ({ image, env }: z.output<typeof container>): boolean =>
  */
 function findGossipPort({ command, args, env }: z.output<typeof container>): string | undefined {
   const envValue = (wanted: string) => env.findLast(({ name }) => name === wanted)?.value
-  const flag = [...[...command, ...args].join(' ').matchAll(/(?:^| )--?ml-bindport[= ](\S+)/g)].at(-1)?.[1]
+  const commandLine = [...command, ...args].join(' ')
+  const flag = [...commandLine.matchAll(/(?:^| )--?ml-bindport[= ](\S+)/g)].at(-1)?.[1]
   return flag?.replace(/\$\((\w+)\)/, (_, name) => envValue(name) ?? '') ?? envValue('METALLB_ML_BIND_PORT')
 }
 

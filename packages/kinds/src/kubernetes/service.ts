@@ -207,26 +207,18 @@ export function viewRequest(service: ServiceObject): AddressRequest {
   const fromSpec = service.spec.loadBalancerIP
   const pool = sanitizeName(annotated(annotations, 'address-pool')) || undefined
   const reservation = sanitizeName(annotations[RESERVATION]) || undefined
-  if (fromAnnotation !== '' && fromSpec !== '') {
-    return {
-      ips: [],
-      pool,
-      reservation,
-      fault: BOTH_REQUESTS,
-    }
-  }
+  const valid = (ips: readonly Ip[]): AddressRequest => ({ ips, pool, reservation, fault: undefined })
+  const invalid = (fault: string): AddressRequest => ({ ips: [], pool, reservation, fault })
+  if (fromAnnotation !== '' && fromSpec !== '') return invalid(BOTH_REQUESTS)
   if (fromAnnotation !== '') {
-    const ips = parseAllIps(fromAnnotation.split(',', MAX_NAMED).map((objectOrEmpty) => objectOrEmpty.trim()))
-    return ips === undefined
-      ? { ips: [], pool, reservation, fault: `invalid metallb.io/loadBalancerIPs: ${quoted(fromAnnotation)}` }
-      : { ips, pool, reservation, fault: undefined }
+    const ips = parseAllIps(fromAnnotation.split(',', MAX_NAMED).map((text) => text.trim()))
+    return ips === undefined ? invalid(`invalid metallb.io/loadBalancerIPs: ${quoted(fromAnnotation)}`) : valid(ips)
   }
-  if (fromSpec === '')
-    return pool === undefined && reservation === undefined ? NO_REQUEST : { ips: [], pool, reservation, fault: undefined }
-  const ips = parseAllIps([fromSpec])
-  return ips === undefined
-    ? { ips: [], pool, reservation, fault: `${INVALID_SPEC} ${quoted(fromSpec)}` }
-    : { ips, pool, reservation, fault: undefined }
+  if (fromSpec !== '') {
+    const ips = parseAllIps([fromSpec])
+    return ips === undefined ? invalid(`${INVALID_SPEC} ${quoted(fromSpec)}`) : valid(ips)
+  }
+  return pool === undefined && reservation === undefined ? NO_REQUEST : valid([])
 }
 
 const BOTH_REQUESTS = 'service can not have both metallb.io/loadBalancerIPs and svc.Spec.LoadBalancerIP'

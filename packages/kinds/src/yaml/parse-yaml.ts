@@ -1,6 +1,6 @@
-import { isAlias, isMap, isNode, isScalar, isSeq, LineCounter, type Node, type ParsedNode } from 'yaml'
+import { isAlias, isMap, isNode, isScalar, isSeq, LineCounter, type Node, type ParsedNode, type Scalar, type YAMLMap } from 'yaml'
 import { isPlainObject, type Plain } from '../plain.ts'
-import { DEEPEST, streamYaml, TOO_DEEP } from './stream-yaml.ts'
+import { MAX_DEPTH, streamYaml, TOO_DEEP } from './stream-yaml.ts'
 
 /** One object of a file, with its first line. If its YAML cannot be converted to JSON, `broken` says why. */
 export interface ParsedObject {
@@ -148,18 +148,24 @@ function plainValue(node: Node, anchors: Map<string, Node>): PlainResult {
       return read(target, depth + 1, true, key, parent)
     }
     if (!isScalar(node) && !isMap(node) && !isSeq(node)) throw new Refused('neither text, number, list nor map', node)
-    if (depth > DEEPEST) throw new Refused(TOO_DEEP, node)
+    if (depth > MAX_DEPTH) throw new Refused(TOO_DEEP, node)
     if (isInAlias && ++nodesFromAliases > MAX_NODES_FROM_ALIASES) throw new Refused('aliases that multiply without end', node)
     if (!isInAlias && node.anchor !== undefined) anchors.set(node.anchor, node)
     if (isSeq(node)) return node.items.map((item) => read(item, depth + 1, isInAlias))
-    if (isScalar(node)) {
-      if (node.type !== 'PLAIN' || typeof node.value !== 'string') return scalar(node.value, node)
-      if (!STRING_MAPS.has(parent) && SYNTAX_AS_TEXT.test(node.value)) throw new Refused(NO_BREAK_SPACE, node)
-      if (BOOLEAN_FIELDS.has(key)) return parseBooleanOrKeep(node.value)
-      const as = STRING_MAPS.has(parent) ? typeForKubectl(node.value) : undefined
-      if (as !== undefined) misread.push({ offset: node.range?.[0] ?? 0, key: copy(key), as })
-      return copy(node.value)
-    }
+    return isScalar(node) ? readScalar(node, key, parent) : readMap(node, depth, isInAlias, key)
+  }
+
+  function readScalar(node: Scalar, key: string, parent: string): Plain {
+    if (node.type !== 'PLAIN' || typeof node.value !== 'string') return scalar(node.value, node)
+    const mustBeString = STRING_MAPS.has(parent)
+    if (!mustBeString && SYNTAX_AS_TEXT.test(node.value)) throw new Refused(NO_BREAK_SPACE, node)
+    if (BOOLEAN_FIELDS.has(key)) return parseBooleanOrKeep(node.value)
+    const kubectlType = mustBeString ? typeForKubectl(node.value) : undefined
+    if (kubectlType !== undefined) misread.push({ offset: node.range?.[0] ?? 0, key: copy(key), as: kubectlType })
+    return copy(node.value)
+  }
+
+  function readMap(node: YAMLMap, depth: number, isInAlias: boolean, key: string): Plain {
     const members = new Map<string, Plain>()
     const merged = new Set<string>()
     for (const pair of node.items) {

@@ -11,8 +11,8 @@ export type YamlPiece =
   /** The text exceeds a limit, and no piece follows. */
   | { readonly exceeded: string; readonly offset: number }
 
-export const DEEPEST = 64 // Kubernetes' own objects have at most about twenty levels
-export const TOO_DEEP = `nested more than ${DEEPEST} levels deep`
+export const MAX_DEPTH = 64 // Kubernetes' own objects have at most about twenty levels
+export const TOO_DEEP = `nested more than ${MAX_DEPTH} levels deep`
 /**
  * Beyond this depth the whole text is given up, because the parser is recursive. Below it, only the too deeply nested object
  * fails.
