@@ -4,9 +4,13 @@ import { basename, dirname, join } from 'node:path'
 import { isAbsence } from '@clarion/program/error-of'
 import { decodeText } from '@clarion/program/text-of'
 
-export const LARGEST = 16 * 2 ** 20 // bytes; ten thousand Services are about three million
+/** The largest file that is read. Ten thousand Services take about 3 MB. */
+export const LARGEST = 16 * 2 ** 20
 
-/** A file's text. Rejects if it is unreadable or too large, or changes meanwhile: a part of it may be missing then. */
+/**
+ * Reads a file's text. Rejects if it is unreadable or too large, or if it changes during the read, because a part may then be
+ * missing.
+ */
 export async function readFileText(path: string): Promise<string> {
   const file = await open(path)
   try {
@@ -21,15 +25,15 @@ export async function readFileText(path: string): Promise<string> {
   }
 }
 
-let written = 0
+let tempFileCount = 0
 
 /**
- * Writes a file so that a reader sees the old text or the new one, also after a crash. `create`: rejects with EEXIST if it exists. A crash
- * leaves a hidden file (`.name.pid.n.tmp`), which no program reads.
+ * Writes a file so that a reader sees the old text or the new one, even after a crash. With `create`, it rejects with EEXIST if
+ * the file exists. A crash can leave a hidden file (`.name.pid.n.tmp`), which no program reads.
  */
 export async function writeAtomically(path: string, text: string, { create }: { create: boolean }): Promise<Stamp> {
   const directory = dirname(path)
-  const temporary = join(directory, `.${basename(path)}.${process.pid}.${++written}.tmp`)
+  const temporary = join(directory, `.${basename(path)}.${process.pid}.${++tempFileCount}.tmp`)
   const file = await open(temporary, 'wx').catch(async (error: unknown) => {
     if (!isAbsence(error)) throw error
     await mkdir(directory, { recursive: true })
@@ -44,6 +48,7 @@ export async function writeAtomically(path: string, text: string, { create }: { 
     } finally {
       await file.close()
     }
+    // Unlike rename, link fails if the target exists.
     if (create) await link(temporary, path)
     else await rename(temporary, path)
     if (create) await rm(temporary)
@@ -54,15 +59,15 @@ export async function writeAtomically(path: string, text: string, { create }: { 
   }
 }
 
-/** Distinguishes the contents of a file without reading it. */
+/** Identifies a version of a file by its inode, size and mtime, so that a change is noticed without reading it. */
 export interface Stamp {
   readonly id: string
-  /** Written so recently that another write could have the same stamp (the kernel dates files in ticks of some milliseconds). */
+  /** The file was written so recently that another write could get the same mtime, which advances in ticks of some milliseconds. */
   readonly young: boolean
 }
 
-const YOUNG = 100 // ms
+const RECENT_WRITE_MS = 100
 
 export function stampOf({ dev, ino, size, mtimeNs, mtimeMs }: BigIntStats): Stamp {
-  return { id: `${dev}:${ino}:${size}:${mtimeNs}`, young: Math.abs(Date.now() - Number(mtimeMs)) < YOUNG }
+  return { id: `${dev}:${ino}:${size}:${mtimeNs}`, young: Math.abs(Date.now() - Number(mtimeMs)) < RECENT_WRITE_MS }
 }

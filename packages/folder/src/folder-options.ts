@@ -1,14 +1,17 @@
 import type { Clock } from '@clarion/program/clock'
 
-/** The options for a folder as the cluster. */
+/** The options for using a folder of manifests in place of an API server. */
 export interface FolderOptions {
   /** The directory of manifests; results go to `.clarion/` in it. */
   readonly path: string
-  /** The writer: `controller` or `speaker-<node>`. Each has a directory of its own in `.clarion/`, and one process at a time. */
+  /**
+   * This program's name: `controller` or `speaker-<node>`. It gets a directory in `.clarion/`, which one process at a time may
+   * use.
+   */
   readonly writer: string
-  /** The namespace whose config objects, speaker pods and gossip secret count. */
+  /** The namespace of the configuration objects, the speakers' pods and the gossip Secret. */
   readonly namespace: string
-  /** Label selector of the speakers' pods, as text (`app=metallb,component=speaker`). None: no pod is a speaker. */
+  /** The label selector of the speakers' pods, such as `app=metallb,component=speaker`. Without it, no pod is a speaker. */
   readonly speakerSelector?: string | undefined
   readonly onLog?: ((line: FolderLog) => void) | undefined
   readonly clock?: Clock | undefined
@@ -16,7 +19,7 @@ export interface FolderOptions {
   readonly wallNow?: (() => number) | undefined
 }
 
-/** An event worth a log line that is no fault of an object. */
+/** A log line about the folder itself. Invalid objects are reported in `facts.faults` instead. */
 export interface FolderLog {
   readonly level: 'info' | 'warn'
   readonly msg: string

@@ -1,4 +1,4 @@
-/** Follows a folder of manifests for a person: it takes no lock and writes nothing. */
+/** Keeps the facts of a folder up to date for a command. It takes no lock and writes nothing. */
 
 import type { Change, FollowedFacts } from '@clarion/cluster'
 import { systemClock } from '@clarion/program/clock'
@@ -9,8 +9,8 @@ import { counts, isStateFile, isYamlName } from './state/state-files.ts'
 import { Tree } from './tree.ts'
 import { Gathering, MANIFESTS, Watches } from './watches.ts'
 
-/** Changes that no watch has reported are seen after this time. */
-const LOOK_AGAIN_MS = 30_000
+/** A periodic scan finds the changes that no watch has reported. */
+const RESCAN_INTERVAL_MS = 30_000
 
 export async function followFolder(
   options: Pick<FolderOptions, 'path' | 'namespace' | 'speakerSelector'>,
@@ -18,12 +18,13 @@ export async function followFolder(
 ): Promise<FollowedFacts> {
   const { path: root } = options
   const folder = new FolderFacts(root, readingOf(options))
-  const noticed = new Gathering(systemClock, MANIFESTS, (paths) => {
-    reading = reading.then(() => readPaths(paths))
+  const dirtyPaths = new Gathering(systemClock, MANIFESTS, (paths) => {
+    // Scans are chained, so that they never overlap.
+    lastScan = lastScan.then(() => readPaths(paths))
   })
   const watches = new Watches(
     root,
-    (path) => noticed.add(path),
+    (path) => dirtyPaths.add(path),
     () => {},
   )
   const tree = new Tree({
@@ -35,16 +36,17 @@ export async function followFolder(
   })
 
   async function readPaths(paths: Iterable<string>): Promise<void> {
-    const found = await tree.lookAt(paths)
-    for (const change of await folder.takeManifests(found)) changed(change)
-    const states = found.filter(({ path, is }) => isStateFile(path) && (is === 'changed' || is === 'gone'))
-    for (const { path } of states) for (const change of await folder.lookAtState(path)) changed(change)
+    const treeChanges = await tree.lookAt(paths)
+    for (const change of await folder.takeManifests(treeChanges)) changed(change)
+    const stateChanges = treeChanges.filter(({ path, is }) => isStateFile(path) && (is === 'changed' || is === 'gone'))
+    for (const { path } of stateChanges) for (const change of await folder.lookAtState(path)) changed(change)
     for (const path of folder.unread()) tree.lookAgain(path)
   }
 
-  let reading = readPaths([''])
-  await reading
-  const timer = setInterval(() => noticed.add(''), LOOK_AGAIN_MS)
+  // The empty path is the root of the tree.
+  let lastScan = readPaths([''])
+  await lastScan
+  const timer = setInterval(() => dirtyPaths.add(''), RESCAN_INTERVAL_MS)
   return {
     facts: folder.facts,
     unread: new Map(),
@@ -52,9 +54,9 @@ export async function followFolder(
     close() {
       clearInterval(timer)
       folder.stop()
-      void reading.then(() => {
+      void lastScan.then(() => {
         watches.close()
-        noticed.stop()
+        dirtyPaths.stop()
       })
     },
   }

@@ -18,22 +18,23 @@ import { StateStore } from './state/state-store.ts'
 import { Tree, type TreeChange } from './tree.ts'
 import { Gathering, MANIFESTS, STATE_FILES, Watches } from './watches.ts'
 
-const WRITER = /^(?:controller|speaker-[a-z0-9](?:[-a-z0-9]|\.(?=[a-z0-9]))*)$/
+const WRITER_NAME = /^(?:controller|speaker-[a-z0-9](?:[-a-z0-9]|\.(?=[a-z0-9]))*)$/
 
 /**
- * Opens a folder of manifests as a cluster, for one writer. Rejects with a sentence if the folder does not exist or is not writable, or if
- * another process writes under that name.
+ * Opens a folder of manifests as a `Cluster`, for one writer. Rejects if the folder does not exist or is not writable, or if
+ * another process has that writer's lock.
  */
 export async function openFolder(options: FolderOptions): Promise<Cluster> {
   const { path: root, writer, onLog: log = () => {}, clock = systemClock, wallNow = Date.now } = options
-  if (!WRITER.test(writer)) throw new StartRefused(`${JSON.stringify(writer)} is neither controller nor speaker-<node>`)
+  if (!WRITER_NAME.test(writer)) throw new StartRefused(`${JSON.stringify(writer)} is neither controller nor speaker-<node>`)
   const reading = readingOf(options)
   await mustBeDirectory(root)
-  const own = join(root, STATE, writer)
-  const lock = await takeLock(own)
-  if (lock.takenFrom !== undefined) log({ level: 'info', msg: `took ${own} over from process ${lock.takenFrom}, which is gone` })
+  const writerDirectory = join(root, STATE, writer)
+  const lock = await takeLock(writerDirectory)
+  if (lock.takenFrom !== undefined)
+    log({ level: 'info', msg: `took ${writerDirectory} over from process ${lock.takenFrom}, which is gone` })
   try {
-    await tidy(own)
+    await removeLeftovers(writerDirectory)
     const openEvents = (store: Parameters<typeof EventLog.open>[0]['store']) =>
       EventLog.open({ root, writer, namespace: reading.namespace, store, hash: reading.hash, wallNow })
     return await runFolder({ root, writer, reading, lock, clock, openEvents, newUid: randomUUID, wallNow, log })
@@ -50,18 +51,20 @@ async function mustBeDirectory(path: string): Promise<void> {
   if (!stats.isDirectory()) throw new StartRefused(`${path} is not a directory`)
 }
 
-/** Removes half-written files of a crash, and a speaker's statuses: they describe a running program, and this one announces nothing yet. */
-async function tidy(own: string): Promise<void> {
+/** Removes the temporary files of a crash, and a speaker's old statuses, because the new process announces nothing yet. */
+async function removeLeftovers(writerDirectory: string): Promise<void> {
   for (const statuses of ['servicel2statuses', 'servicebgpstatuses'])
-    await rm(join(own, statuses), { recursive: true, force: true })
-  for (const entry of await readdir(own, { recursive: true, withFileTypes: true })) {
+    await rm(join(writerDirectory, statuses), { recursive: true, force: true })
+  for (const entry of await readdir(writerDirectory, { recursive: true, withFileTypes: true })) {
     if (entry.isFile() && /^\.(?!lock\.).*\.tmp$/.test(entry.name)) await rm(join(entry.parentPath, entry.name), { force: true })
   }
 }
 
-const LOOK_AGAIN = 10_000 // ms: changes that no watch reported are seen then
-const LOOK_SHARE = 50 // a look takes at most a fiftieth of the time
-const AT_ONCE = 64 // files open at the same time
+/** A periodic scan finds the changes that no watch has reported. */
+const MIN_RESCAN_INTERVAL_MS = 10_000
+/** The pause after a full scan is at least this many times its duration, so that a large folder does not keep the program busy. */
+const RESCAN_PAUSE_FACTOR = 50
+const MAX_OPEN_FILES = 64
 
 export interface OpenFolderDeps {
   readonly root: string
@@ -75,7 +78,10 @@ export interface OpenFolderDeps {
   readonly log: (line: FolderLog) => void
 }
 
-/** The folder as a cluster. Looks at files run one after the other; writes run in parallel and are known at once. */
+/**
+ * Starts watching the folder. Scans run one after the other. Writes run in parallel, and enter the facts without waiting for a
+ * scan.
+ */
 async function runFolder({
   root,
   writer,
@@ -87,7 +93,7 @@ async function runFolder({
   wallNow,
   log,
 }: OpenFolderDeps): Promise<Cluster> {
-  const counts = (path: string) => countsFor(path, writer)
+  const isRelevant = (path: string) => countsFor(path, writer)
   const folder = new FolderFacts(root, reading)
   const changes = new Changes(clock)
   const serial = new Serial()
@@ -96,25 +102,25 @@ async function runFolder({
     lock,
     serial,
     saw: (path, object) => {
-      if (counts(path)) changes.add(folder.takeState(path, object))
+      if (isRelevant(path)) changes.add(folder.takeState(path, object))
     },
     wrote: (path, stamp) => {
-      if (counts(path)) tree.wrote(path, stamp)
+      if (isRelevant(path)) tree.wrote(path, stamp)
     },
   })
-  const manifests = new Gathering(clock, MANIFESTS, (paths) => look(paths))
-  const states = new Gathering(clock, STATE_FILES, (paths) => look(paths))
-  const watches = new Watches(root, (path) => (isStateFile(path) ? states : manifests).add(path), log)
+  const dirtyManifests = new Gathering(clock, MANIFESTS, (paths) => queueScan(paths))
+  const dirtyStates = new Gathering(clock, STATE_FILES, (paths) => queueScan(paths))
+  const watches = new Watches(root, (path) => (isStateFile(path) ? dirtyStates : dirtyManifests).add(path), log)
   const tree = new Tree({
     root,
-    descends: counts,
-    wants: (path) => isYamlName(path) && counts(path),
+    descends: isRelevant,
+    wants: (path) => isYamlName(path) && isRelevant(path),
     entered: (path) => watches.enter(path),
     left: (path) => watches.leave(path),
   })
   if (writer === 'controller' && !hasControllerRun(root)) await listDormantPeers([], store)
   const events = await openEvents(store)
-  const performing = {
+  const writeDeps = {
     facts: folder.facts,
     store,
     events,
@@ -124,46 +130,55 @@ async function runFolder({
     newUid,
     wallNow,
   }
-  let closed = false
-  let cancelNext = () => {}
+  let isClosed = false
+  let cancelRescan = () => {}
 
-  async function take(found: readonly TreeChange[]): Promise<void> {
-    const changed = await folder.takeManifests(found)
+  async function applyTreeChanges(treeChanges: readonly TreeChange[]): Promise<void> {
+    const changed = await folder.takeManifests(treeChanges)
     changes.add(changed)
-    const paths = found.filter(({ path, is }) => isStateFile(path) && (is === 'changed' || is === 'gone')).map(({ path }) => path)
-    for (let i = 0; i < paths.length && !closed; i += AT_ONCE) {
-      const some = paths.slice(i, i + AT_ONCE)
-      await Promise.all(some.map((path) => serial.run(path, async () => changes.add(await folder.lookAtState(path)))))
+    const paths = treeChanges
+      .filter(({ path, is }) => isStateFile(path) && (is === 'changed' || is === 'gone'))
+      .map(({ path }) => path)
+    for (let i = 0; i < paths.length && !isClosed; i += MAX_OPEN_FILES) {
+      const batch = paths.slice(i, i + MAX_OPEN_FILES)
+      await Promise.all(batch.map((path) => serial.run(path, async () => changes.add(await folder.lookAtState(path)))))
     }
     for (const path of folder.unread()) tree.lookAgain(path)
-    if (writer === 'controller' && !closed) await removeOrphans(changed.some(({ kind }) => kind === 'config'))
+    if (writer === 'controller' && !isClosed) await removeOrphans(changed.some(({ kind }) => kind === 'config'))
   }
 
-  /** A deleted Service takes its status along, as at the API server; its claims stay until the controller releases them. */
-  async function removeOrphans(poolsToo: boolean): Promise<void> {
-    if (poolsToo && folder.facts.complete) await removeOrphanPools(root, folder.facts, store)
+  /**
+   * Deletes the state files of deleted Services, as their status would vanish at an API server. Claims stay until the controller
+   * releases them.
+   */
+  async function removeOrphans(includePools: boolean): Promise<void> {
+    if (includePools && folder.facts.complete) await removeOrphanPools(root, folder.facts, store)
     for (const key of folder.orphans()) {
       await store.edit(serviceFile(key), () => (folder.facts.services.has(key) ? DONE : { remove: true }))
     }
   }
 
-  async function lookAtAll(): Promise<void> {
-    const begun = clock.now()
+  async function scanAllAndReschedule(): Promise<void> {
+    const startedAt = clock.now()
     try {
-      await take(await tree.lookAtAll())
+      await applyTreeChanges(await tree.lookAtAll())
     } finally {
-      if (!closed) cancelNext = clock.after(Math.max(LOOK_AGAIN, LOOK_SHARE * (clock.now() - begun)), () => look(undefined))
+      if (!isClosed)
+        cancelRescan = clock.after(Math.max(MIN_RESCAN_INTERVAL_MS, RESCAN_PAUSE_FACTOR * (clock.now() - startedAt)), () =>
+          queueScan(undefined),
+        )
     }
   }
 
-  const synced = lookAtAll().then(() => changes.begin())
-  let looking = synced.catch(() => {}) // callers that wait for `synced` get the error
+  const synced = scanAllAndReschedule().then(() => changes.begin())
+  let lastScan = synced.catch(() => {}) // callers that wait for `synced` get the error
 
-  function look(paths: ReadonlySet<string> | undefined): void {
-    looking = looking.then(async () => {
-      if (closed) return
+  /** Scans these paths after the running scan, or the whole folder if `paths` is undefined. */
+  function queueScan(paths: ReadonlySet<string> | undefined): void {
+    lastScan = lastScan.then(async () => {
+      if (isClosed) return
       try {
-        await (paths === undefined ? lookAtAll() : take(await tree.lookAt(paths)))
+        await (paths === undefined ? scanAllAndReschedule() : applyTreeChanges(await tree.lookAt(paths)))
       } catch (error) {
         log({ level: 'warn', msg: `${root} could not be looked at`, error: messageOf(error) })
       }
@@ -174,20 +189,22 @@ async function runFolder({
     facts: folder.facts,
     synced,
     onChange: (listener) => changes.listen(listener),
-    health: () => ({ stale: [], emptied: [] }), // an unreadable file is a fault, and stands in the facts
+    // A folder has no stale watches. An unreadable file is reported in `facts.faults`.
+    health: () => ({ stale: [], emptied: [] }),
     dormantPeers: () => readDormantPeers(root),
-    perform: (effect: Effect): Promise<Outcome> => performInFolder(effect, performing),
+    perform: (effect: Effect): Promise<Outcome> => performInFolder(effect, writeDeps),
     async close() {
-      closed = true
+      isClosed = true
       folder.stop()
-      cancelNext()
-      manifests.stop()
-      states.stop()
+      cancelRescan()
+      dirtyManifests.stop()
+      dirtyStates.stop()
       watches.close()
       changes.stop()
-      await looking
+      await lastScan
       await serial.idle()
-      watches.close() // a look in progress may have entered another directory
+      // The last scan may have started to watch another directory.
+      watches.close()
       await lock.release()
     },
   }
@@ -197,7 +214,7 @@ async function runFolder({
 async function removeOrphanPools(root: string, facts: ClusterFacts, store: StateStore): Promise<void> {
   const names = await readdir(join(root, dirname(poolFile('any')))).catch(() => []) // none was written yet
   for (const name of names.filter((name) => !name.startsWith('.')).map((name) => basename(name, '.yaml'))) {
-    const isThere = () => facts.config.pools.some((pool) => pool.name === name)
-    if (!isThere()) await store.edit(poolFile(name), () => (isThere() ? { done: true } : { remove: true }))
+    const poolExists = () => facts.config.pools.some((pool) => pool.name === name)
+    if (!poolExists()) await store.edit(poolFile(name), () => (poolExists() ? { done: true } : { remove: true }))
   }
 }

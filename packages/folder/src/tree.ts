@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { isAbsence, messageOf } from '@clarion/program/error-of'
 import { type Stamp, stampOf } from './files.ts'
 
-/** The result of a look at the tree. Paths are relative to its root. */
+/** A difference that a scan has found. A new file is `changed` too. Paths are relative to the root, whose own path is empty. */
 export type TreeChange =
   | { readonly path: string; readonly is: 'changed' | 'gone' | 'readable' }
   | { readonly path: string; readonly is: 'unreadable'; readonly message: string }
@@ -13,21 +13,25 @@ export interface TreeOptions {
   readonly root: string
   /** Whether to enter a directory. */
   readonly descends: (path: string) => boolean
-  /** Whether a file is one of ours. */
+  /** Whether to track a file. */
   readonly wants: (path: string) => boolean
-  /** A directory became part of the tree; called before it is listed, so that a watch misses nothing. */
+  /** Called for a new directory before it is listed, so that a watch that starts here misses nothing. */
   readonly entered?: (path: string) => void
+  /** Called when a directory is gone or replaced. */
   readonly left?: (path: string) => void
 }
 
 interface Directory {
   /** Device and inode: a recreated directory is another one, and needs another watch. */
   readonly id: string
-  /** Its known entries. */
+  /** The names of its tracked files and subdirectories. */
   readonly names: Set<string>
 }
 
-/** The files of a directory and of its subdirectories, remembered by their stamps. It looks only when it is called; watches.ts decides when. */
+/**
+ * Finds the changed files below a directory, by comparing their stamps with those of the last scan. The caller decides when to
+ * scan.
+ */
 export class Tree {
   readonly #options: TreeOptions
   readonly #files = new Map<string, Stamp>()
@@ -38,113 +42,117 @@ export class Tree {
     this.#options = options
   }
 
-  /** Checks everything. */
   lookAtAll(): Promise<readonly TreeChange[]> {
     return this.lookAt([''])
   }
 
-  /** Checks some files or directories, and everything in them. */
+  /** Scans these files or directories recursively. */
   async lookAt(paths: Iterable<string>): Promise<readonly TreeChange[]> {
     const changes: TreeChange[] = []
-    for (const path of paths) await this.#look(path, changes)
+    for (const path of paths) await this.#scanPath(path, changes)
     return changes
   }
 
-  /** This program itself has just written the file. */
+  /** Records this program's own write, so that the next scan does not report it. */
   wrote(path: string, stamp: Stamp): void {
     this.#files.set(path, { ...stamp, young: false })
-    this.#note(path)
+    this.#addToParent(path)
   }
 
-  /** The file was unreadable: the next look reports it as changed, because new permissions do not change a stamp. */
+  /**
+   * Makes the next scan report the file as changed. An unreadable file needs this, because corrected permissions do not change
+   * its stamp.
+   */
   lookAgain(path: string): void {
     const stamp = this.#files.get(path)
     if (stamp !== undefined) this.#files.set(path, { ...stamp, young: true })
   }
 
-  async #look(path: string, changes: TreeChange[]): Promise<void> {
-    const full = join(this.#options.root, path)
+  async #scanPath(path: string, changes: TreeChange[]): Promise<void> {
+    const fullPath = join(this.#options.root, path)
     let stats: BigIntStats
     try {
-      stats = await (path === '' ? stat(full, { bigint: true }) : lstat(full, { bigint: true }))
-      // A linked directory could lead in circles; linked files are how Kubernetes mounts ConfigMaps.
-      const linked = stats.isSymbolicLink() ? await stat(full, { bigint: true }) : undefined
-      if (linked?.isDirectory()) return this.#forget(path, changes)
-      stats = linked ?? stats
+      stats = await (path === '' ? stat(fullPath, { bigint: true }) : lstat(fullPath, { bigint: true }))
+      // Symlinks to directories are skipped, because they could form a cycle. Those to files are followed, as a mounted ConfigMap
+      // needs.
+      const target = stats.isSymbolicLink() ? await stat(fullPath, { bigint: true }) : undefined
+      if (target?.isDirectory()) return this.#forget(path, changes)
+      stats = target ?? stats
     } catch (error) {
-      return this.#missed(path, error, changes)
+      return this.#handleError(path, error, changes)
     }
     if (stats.isDirectory()) {
       if (this.#files.has(path)) this.#forget(path, changes)
-      if (this.#options.descends(path)) await this.#list(path, `${stats.dev}:${stats.ino}`, changes)
+      if (this.#options.descends(path)) await this.#scanDirectory(path, `${stats.dev}:${stats.ino}`, changes)
     } else {
       if (this.#directories.has(path)) this.#forget(path, changes)
-      if (stats.isFile() && this.#options.wants(path)) this.#compare(path, stampOf(stats), changes) // never a pipe: reading it would not end
+      // Only regular files count, because reading a pipe might never end.
+      if (stats.isFile() && this.#options.wants(path)) this.#compareStamp(path, stampOf(stats), changes)
     }
   }
 
-  #compare(path: string, stamp: Stamp, changes: TreeChange[]): void {
-    const known = this.#files.get(path)
+  #compareStamp(path: string, stamp: Stamp, changes: TreeChange[]): void {
+    const previous = this.#files.get(path)
     this.#files.set(path, stamp)
-    this.#note(path)
-    this.#canRead(path, changes)
-    if (known === undefined || known.id !== stamp.id || known.young) changes.push({ path, is: 'changed' })
+    this.#addToParent(path)
+    this.#clearUnreadable(path, changes)
+    if (previous === undefined || previous.id !== stamp.id || previous.young) changes.push({ path, is: 'changed' })
   }
 
-  async #list(path: string, id: string, changes: TreeChange[]): Promise<void> {
-    const known = this.#directories.get(path)
-    if (known?.id !== id) {
-      if (known !== undefined) this.#options.left?.(path)
-      this.#directories.set(path, { id, names: new Set(known?.names) })
-      this.#note(path)
+  async #scanDirectory(path: string, id: string, changes: TreeChange[]): Promise<void> {
+    const previous = this.#directories.get(path)
+    if (previous?.id !== id) {
+      if (previous !== undefined) this.#options.left?.(path)
+      this.#directories.set(path, { id, names: new Set(previous?.names) })
+      this.#addToParent(path)
       this.#options.entered?.(path)
     }
     let entries: Dirent[]
     try {
       entries = await readdir(join(this.#options.root, path), { withFileTypes: true })
     } catch (error) {
-      return this.#missed(path, error, changes)
+      return this.#handleError(path, error, changes)
     }
-    this.#canRead(path, changes)
+    this.#clearUnreadable(path, changes)
     const names = new Set(entries.map(({ name }) => name))
-    for (const name of known?.names ?? []) if (!names.has(name)) this.#forget(within(path, name), changes)
+    for (const name of previous?.names ?? []) if (!names.has(name)) this.#forget(childPath(path, name), changes)
     for (const entry of entries) {
-      const child = within(path, entry.name)
-      if (entry.isDirectory() ? this.#options.descends(child) : this.#options.wants(child)) await this.#look(child, changes)
+      const child = childPath(path, entry.name)
+      if (entry.isDirectory() ? this.#options.descends(child) : this.#options.wants(child)) await this.#scanPath(child, changes)
     }
   }
 
-  #note(path: string): void {
+  #addToParent(path: string): void {
     if (path !== '') this.#directories.get(parentOf(path))?.names.add(nameOf(path))
   }
 
   #forget(path: string, changes: TreeChange[]): void {
-    this.#canRead(path, changes)
+    this.#clearUnreadable(path, changes)
     this.#directories.get(parentOf(path))?.names.delete(nameOf(path))
     if (this.#files.delete(path)) changes.push({ path, is: 'gone' })
     const directory = this.#directories.get(path)
     if (directory === undefined) return
     this.#directories.delete(path)
     this.#options.left?.(path)
-    for (const name of directory.names) this.#forget(within(path, name), changes)
+    for (const name of directory.names) this.#forget(childPath(path, name), changes)
   }
 
-  /** A missing entry is forgotten; an unreadable directory keeps its state. */
-  #missed(path: string, error: unknown, changes: TreeChange[]): void {
-    const isOurs = this.#files.has(path) || this.#directories.has(path) || this.#options.wants(path)
+  /** Forgets a path that no longer exists. After any other error, or if the root is missing, the known files stay tracked. */
+  #handleError(path: string, error: unknown, changes: TreeChange[]): void {
+    const isTracked = this.#files.has(path) || this.#directories.has(path) || this.#options.wants(path)
     if (path !== '' && isAbsence(error)) this.#forget(path, changes)
-    else if (path === '' || isOurs) {
+    else if (path === '' || isTracked) {
       this.#unreadable.add(path)
       changes.push({ path, is: 'unreadable', message: messageOf(error) })
     }
   }
 
-  #canRead(path: string, changes: TreeChange[]): void {
+  #clearUnreadable(path: string, changes: TreeChange[]): void {
     if (this.#unreadable.delete(path)) changes.push({ path, is: 'readable' })
   }
 }
 
-function within(directory: string, name: string): string {
+function childPath(directory: string, name: string): string {
   return directory === '' ? name : `${directory}/${name}`
 }
 

@@ -4,61 +4,65 @@ import type { Clock } from '@clarion/program/clock'
 import { messageOf } from '@clarion/program/error-of'
 import type { FolderLog } from './folder-options.ts'
 
-/** Waits until some paths have been quiet for `quiet`, but not longer than `maxDelay`, then reports all at once. In ms. */
+/** A batch ends after `quiet` milliseconds without a new event, and at the latest `maxDelay` milliseconds after its first. */
 export interface Pace {
   readonly quiet: number
   readonly maxDelay: number
 }
 
-/** An editor writes a manifest in pieces; a half-written one could lack objects and still be YAML. */
+/** Manifests wait longer, because an editor writes in pieces. A half-written file could be valid YAML that lacks objects. */
 export const MANIFESTS: Pace = { quiet: 50, maxDelay: 500 }
-/** State files appear whole. */
+/** State files need almost no wait, because they are written atomically. */
 export const STATE_FILES: Pace = { quiet: 5, maxDelay: 50 }
 
+/** Collects the paths of file events, and reports them in batches. */
 export class Gathering {
   readonly #clock: Clock
   readonly #pace: Pace
-  readonly #tell: (paths: ReadonlySet<string>) => void
+  readonly #onFlush: (paths: ReadonlySet<string>) => void
   #paths = new Set<string>()
-  #since = 0
-  #cancel: (() => void) | undefined
+  #firstAddedAt = 0
+  #cancelTimer: (() => void) | undefined
 
-  constructor(clock: Clock, pace: Pace, tell: (paths: ReadonlySet<string>) => void) {
+  constructor(clock: Clock, pace: Pace, onFlush: (paths: ReadonlySet<string>) => void) {
     this.#clock = clock
     this.#pace = pace
-    this.#tell = tell
+    this.#onFlush = onFlush
   }
 
   add(path: string): void {
     const now = this.#clock.now()
-    if (this.#paths.size === 0) this.#since = now
+    if (this.#paths.size === 0) this.#firstAddedAt = now
     this.#paths.add(path)
-    this.#cancel?.()
-    this.#cancel = this.#clock.after(Math.max(0, Math.min(this.#pace.quiet, this.#since + this.#pace.maxDelay - now)), () => {
-      const paths = this.#paths
-      this.#paths = new Set()
-      this.#tell(paths)
-    })
+    this.#cancelTimer?.()
+    this.#cancelTimer = this.#clock.after(
+      Math.max(0, Math.min(this.#pace.quiet, this.#firstAddedAt + this.#pace.maxDelay - now)),
+      () => {
+        const paths = this.#paths
+        this.#paths = new Set()
+        this.#onFlush(paths)
+      },
+    )
   }
 
   stop(): void {
-    this.#cancel?.()
+    this.#cancelTimer?.()
   }
 }
 
 /**
- * One watch per directory. (Node's recursive watch on Linux is one watch per file, and loses files that are replaced by a rename.) If the
- * system has no watches left, the folder is still checked from time to time.
+ * Keeps one fs.watch per directory. Node's recursive watch will not do: on Linux it watches each file, and loses one that is
+ * replaced by a rename. A failed watch, as at the system's limit, is only logged, because the callers also rescan periodically.
  */
 export class Watches {
   readonly #root: string
-  readonly #noticed: (path: string) => void
+  readonly #onChange: (path: string) => void
   readonly #log: (line: FolderLog) => void
-  readonly #open = new Map<string, FSWatcher>()
+  readonly #watchers = new Map<string, FSWatcher>()
 
-  constructor(root: string, noticed: (path: string) => void, log: (line: FolderLog) => void) {
+  constructor(root: string, onChange: (path: string) => void, log: (line: FolderLog) => void) {
     this.#root = root
-    this.#noticed = noticed
+    this.#onChange = onChange
     this.#log = log
   }
 
@@ -66,26 +70,26 @@ export class Watches {
     try {
       const watcher = watch(join(this.#root, directory), (_, name) => {
         // Hidden names are temporary files, except `..data`: a mounted ConfigMap changes it, and its whole directory with it.
-        if (name === null || name === '..data') this.#noticed(directory)
-        else if (!name.startsWith('.') || name === '.clarion') this.#noticed(directory === '' ? name : `${directory}/${name}`)
+        if (name === null || name === '..data') this.#onChange(directory)
+        else if (!name.startsWith('.') || name === '.clarion') this.#onChange(directory === '' ? name : `${directory}/${name}`)
       })
-      watcher.on('error', (error) => this.#failed(directory, error))
-      this.#open.set(directory, watcher)
+      watcher.on('error', (error) => this.#dropFailedWatch(directory, error))
+      this.#watchers.set(directory, watcher)
     } catch (error) {
-      this.#failed(directory, error)
+      this.#dropFailedWatch(directory, error)
     }
   }
 
   leave(directory: string): void {
-    this.#open.get(directory)?.close()
-    this.#open.delete(directory)
+    this.#watchers.get(directory)?.close()
+    this.#watchers.delete(directory)
   }
 
   close(): void {
-    for (const directory of [...this.#open.keys()]) this.leave(directory)
+    for (const directory of [...this.#watchers.keys()]) this.leave(directory)
   }
 
-  #failed(directory: string, error: unknown): void {
+  #dropFailedWatch(directory: string, error: unknown): void {
     this.leave(directory)
     const where = join(this.#root, directory)
     this.#log({

@@ -1,12 +1,16 @@
+/** Converts and defaults the object of a manifest, as an API server would when it is created. */
 import type { FamilyPolicy, ServiceView } from '@clarion/core'
 import { type Family, familyOf, parseIp } from '@clarion/inet'
 import type { ServiceObject } from '@clarion/kinds'
 import { isOldBgpPeer, isPlainObject, type Plain, type PlainObject, readOldBgpPeer } from '@clarion/kinds'
 
-/** Hexadecimal digest of at least 32 digits. */
+/** Returns a hexadecimal digest of at least 32 digits. */
 export type Hash = (text: string) => string
 
-/** The API server converts an object to the stored version. Templates write empty texts, which Go takes for missing fields. */
+/**
+ * Converts a v1beta1 BGPPeer to the stored version, and drops the empty strings that templates write and the API server treats as
+ * unset.
+ */
 export function inStoredForm(value: PlainObject): { readonly object: PlainObject } | { readonly invalid: string } {
   const { kind, metadata, spec } = value
   const object = metadata === undefined ? value : { ...value, metadata: withoutEmpty(metadata, 'namespace') }
@@ -22,8 +26,8 @@ function withoutEmpty(value: Plain, ...fields: readonly string[]): Plain {
 }
 
 /**
- * Fills in a Service as the API server does when it is created: missing policy and families, and a uid. It acts as a dual-stack cluster;
- * cluster addresses are optional.
+ * Fills in a Service's ipFamilyPolicy, families and uid, as the API server of a dual-stack cluster would. A Service in a folder
+ * needs no cluster IPs.
  */
 export function admitService(service: ServiceObject, view: ServiceView, hash: Hash): ServiceView {
   const familyPolicy = policyOf(service)
@@ -45,12 +49,12 @@ function policyOf({ spec }: ServiceObject): FamilyPolicy {
 }
 
 function familiesOf({ spec }: ServiceObject, policy: FamilyPolicy): readonly Family[] {
-  const written = spec.ipFamilies.map((family): Family => (family === 'IPv6' ? 'ipv6' : 'ipv4'))
-  const given =
-    written.length > 0 ? written : familiesOfAddresses(spec.clusterIPs.length > 0 ? spec.clusterIPs : [spec.clusterIP])
-  const first = given[0] ?? 'ipv4'
-  if (policy === 'SingleStack') return [first]
-  return [first, first === 'ipv4' ? 'ipv6' : 'ipv4']
+  const specFamilies = spec.ipFamilies.map((family): Family => (family === 'IPv6' ? 'ipv6' : 'ipv4'))
+  const families =
+    specFamilies.length > 0 ? specFamilies : familiesOfAddresses(spec.clusterIPs.length > 0 ? spec.clusterIPs : [spec.clusterIP])
+  const primary = families[0] ?? 'ipv4'
+  if (policy === 'SingleStack') return [primary]
+  return [primary, primary === 'ipv4' ? 'ipv6' : 'ipv4']
 }
 
 function familiesOfAddresses(texts: readonly string[]): readonly Family[] {
@@ -60,12 +64,12 @@ function familiesOfAddresses(texts: readonly string[]): readonly Family[] {
     .map(familyOf)
 }
 
-/** The object with a uid, its own or a generated one. */
+/** Gives the object a uid if it has none. */
 export function identified<T extends { readonly name: string; readonly uid: string }>(object: T, kind: string, hash: Hash): T {
   return object.uid === '' ? { ...object, uid: uidOf(`${kind} ${object.name}`, hash) } : object
 }
 
-/** A uid that is the same each time the object is read. */
+/** Derives a uid from the object's kind and name, so that it is the same each time the manifest is read. */
 function uidOf(id: string, hash: Hash): string {
   const digits = hash(id)
   return [digits.slice(0, 8), digits.slice(8, 12), digits.slice(12, 16), digits.slice(16, 20), digits.slice(20, 32)].join('-')

@@ -17,20 +17,20 @@ import type { Cidr } from '@clarion/inet'
 import type { PasswordRead } from '@clarion/kinds'
 import type { Manifest, ManifestObject } from './read-manifest.ts'
 
-/** All manifests together, each object once. Services are as in their manifest: `created` and the state folder are added later. */
+/** The objects of all manifests, grouped by kind and without duplicates. The state files are not merged in yet. */
 export interface Folded {
   readonly services: ReadonlyMap<ServiceKey, { readonly view: ServiceView; readonly created: number }>
   readonly endpoints: ReadonlyMap<ServiceKey, readonly EndpointView[]>
   readonly nodes: ReadonlyMap<string, NodeView>
   readonly speakers: ReadonlyMap<string, SpeakerPodView>
-  /** They include namespaces without a manifest, with Services in them: these have no labels. */
+  /** The labels of each namespace. One that has Services but no manifest is included, without labels. */
   readonly namespaces: ReadonlyMap<string, Labels>
   readonly pools: readonly ConfigObject<IPAddressPoolSpec>[]
   readonly l2Advertisements: readonly ConfigObject<L2AdvertisementSpec>[]
   readonly bgp: BgpObjects
   readonly passwords: ReadonlyMap<string, PasswordRead>
   readonly serviceCidrs: ReadonlyMap<string, readonly Cidr[]>
-  /** As in their manifests: the chosen addresses are in the state folder. */
+  /** The reservations without their chosen IPs, which are in the state files. */
   readonly reservations: ReadonlyMap<string, ReservationView>
   readonly quotas: ReadonlyMap<string, QuotaView>
   readonly gossipSecret: Uint8Array | undefined
@@ -40,20 +40,20 @@ export interface Folded {
 
 const NO_LABELS: Labels = new Map()
 
-/** Joins the manifests in order of their paths. If an object stands twice, the first one counts. */
+/** Merges the manifests in the order of their paths. If an object is defined twice, the first wins and the second is a fault. */
 export function fold(manifests: ReadonlyMap<string, Manifest>, order: CreationOrder): Folded {
   const objects = new Map<string, ManifestObject>()
-  const homes = new Map<string, string>()
+  const locations = new Map<string, string>()
   const faults: ObjectFault[] = []
-  for (const [path, manifest] of [...manifests].sort(([a], [b]) => byText(a, b))) {
+  for (const [path, manifest] of [...manifests].sort(([a], [b]) => compareText(a, b))) {
     faults.push(...manifest.faults)
     for (const object of manifest.objects) {
-      const home = homes.get(object.id)
-      if (home === undefined) {
+      const firstLocation = locations.get(object.id)
+      if (firstLocation === undefined) {
         objects.set(object.id, object)
-        homes.set(object.id, `${path}:${object.line}`)
+        locations.set(object.id, `${path}:${object.line}`)
       } else {
-        const message = `${object.id} stands in ${home} already; that one counts`
+        const message = `${object.id} stands in ${firstLocation} already; that one counts`
         faults.push({ fault: 'DuplicateObject', where: `${path}:${object.line}`, message })
       }
     }
@@ -81,9 +81,9 @@ function byKind(objects: readonly ManifestObject[], order: CreationOrder): Omit<
       const { view, dated, id } = object
       services.set(view.key, { view, created: dated ? view.created : (times.get(id) ?? 0) })
     } else if (object.kind === 'EndpointSlice') {
-      const others = endpoints.get(object.view.service)
-      if (others === undefined) endpoints.set(object.view.service, [object.view])
-      else others.push(object.view)
+      const slices = endpoints.get(object.view.service)
+      if (slices === undefined) endpoints.set(object.view.service, [object.view])
+      else slices.push(object.view)
     } else if (object.kind === 'Node') nodes.set(object.view.name, object.view)
     else if (object.kind === 'ServiceCIDR') serviceCidrs.set(object.view.name, object.view.cidrs)
     else if (object.kind === 'Pod') speakers.set(object.view.name, object.view)
@@ -101,7 +101,7 @@ function byKind(objects: readonly ManifestObject[], order: CreationOrder): Omit<
   for (const { view } of services.values()) {
     if (!namespaces.has(view.namespace)) namespaces.set(view.namespace, NO_LABELS)
   }
-  const byName = (a: { name: string }, b: { name: string }) => byText(a.name, b.name)
+  const byName = (a: { name: string }, b: { name: string }) => compareText(a.name, b.name)
   return {
     services,
     endpoints,
@@ -129,21 +129,23 @@ function bgpOf(objects: readonly ManifestObject[]): BgpObjects {
   }
 }
 
-/** By code unit: the same on every machine, whatever its language. */
-function byText(a: string, b: string): number {
+/** Compares by code unit, so that the order does not depend on the machine's locale. */
+function compareText(a: string, b: string): number {
   return a < b ? -1 : Number(a > b)
 }
 
-const APART = 2 ** 20
+/** The gap between invented creation times, which leaves room for inserting objects. */
+const TIME_STEP = 2 ** 20
 
 /**
- * Creation times for objects without a creationTimestamp: before all objects with one, in the order of the folder. An object keeps its time
- * as long as it exists; a new one gets a time between its neighbours. So a restart makes the same order, and no age changes meanwhile.
+ * Invents creation times for objects without a creationTimestamp. They lie around 1970, before all real ones, and follow the
+ * order of the files. An object keeps its time while it exists, and a new one gets a time between its neighbours'. So a restart
+ * gives the same order, and no object's age changes while the program runs.
  */
 export class CreationOrder {
   #times = new Map<string, number>()
 
-  /** The times of all existing objects, given in the folder's order. */
+  /** Takes the IDs of all existing objects in the order of the files, and returns their times. */
   times(ids: readonly string[]): ReadonlyMap<string, number> {
     const times = new Map<string, number>()
     let before: number | undefined
@@ -161,7 +163,8 @@ export class CreationOrder {
 }
 
 function between(before: number | undefined, after: number | undefined): number {
-  if (after === undefined) return before === undefined ? 0 : before + APART
-  if (before === undefined) return after - APART
-  return before < after ? (before + after) / 2 : before // objects exchanged places: they keep their times, and the new one takes its neighbour's
+  if (after === undefined) return before === undefined ? 0 : before + TIME_STEP
+  if (before === undefined) return after - TIME_STEP
+  // If the neighbours have swapped places, no time lies between them, and the new object shares its predecessor's.
+  return before < after ? (before + after) / 2 : before
 }

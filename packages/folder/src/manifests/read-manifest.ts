@@ -1,3 +1,4 @@
+/** Turns the objects of one manifest file into views, and its invalid objects into faults. */
 import type { ObjectFault } from '@clarion/cluster'
 import type {
   BFDProfileSpec,
@@ -30,16 +31,19 @@ import {
 } from '@clarion/kinds'
 import { admitService, type Hash, identified, inStoredForm } from './admit.ts'
 
-/** Decides which objects count, apart from their kind. */
+/** The settings that decide which objects of a manifest are used. */
 export interface ManifestFilter {
   readonly namespace: string
   readonly isSpeaker: (labels: ReadonlyMap<string, string>) => boolean
   readonly hash: Hash
-  /** Further rules for objects that fit their schemas. */
+  /** An additional check of objects that fit their schemas. It returns why the object is refused. */
   readonly whyRefused?: ((value: Plain, object: ManifestObject) => string | undefined) | undefined
 }
 
-/** The result for a manifest's object. `view` is undefined for a valid object without a meaning here, such as another namespace's pod. */
+/**
+ * One parsed object. `id` is `Kind namespace/name`, and `dated` says whether it has a creationTimestamp. `view` is undefined for
+ * a valid but irrelevant object, such as another namespace's pod.
+ */
 export type ManifestObject = { readonly id: string; readonly line: number } & (
   | { readonly kind: 'Service'; readonly view: ServiceView; readonly dated: boolean }
   | { readonly kind: 'EndpointSlice'; readonly view: EndpointView | undefined }
@@ -62,7 +66,7 @@ export type ManifestObject = { readonly id: string; readonly line: number } & (
   | { readonly kind: 'AddressQuota'; readonly view: QuotaView }
 )
 
-/** The present content of one file: the objects that were read, and earlier ones that replace unreadable ones. */
+/** The objects and faults of one file. An object that has become invalid is present in its last valid form. */
 export interface Manifest {
   readonly objects: readonly ManifestObject[]
   readonly faults: readonly ObjectFault[]
@@ -72,11 +76,11 @@ export interface Manifest {
  * Reads a file's text. If it is no YAML, all `earlier` objects stay. If one object is faulty, its earlier form stays. If the faulty object
  * cannot be identified, every earlier object that is missing now stays, because it may be that one.
  */
-export function readManifest(text: string, path: string, earlier: Manifest | undefined, reading: ManifestFilter): Manifest {
-  return viewManifest(parseYaml(text), path, earlier, reading)
+export function readManifest(text: string, path: string, earlier: Manifest | undefined, filter: ManifestFilter): Manifest {
+  return viewManifest(parseYaml(text), path, earlier, filter)
 }
 
-export function viewManifest(parsed: ParsedYaml, path: string, earlier: Manifest | undefined, reading: ManifestFilter): Manifest {
+export function viewManifest(parsed: ParsedYaml, path: string, earlier: Manifest | undefined, filter: ManifestFilter): Manifest {
   const before = new Map(earlier?.objects.map((object) => [object.id, object]))
   if ('problems' in parsed) {
     const faults = parsed.problems.map(({ line, message }) => ({
@@ -88,114 +92,127 @@ export function viewManifest(parsed: ParsedYaml, path: string, earlier: Manifest
   }
   const objects: ManifestObject[] = []
   const faults: ObjectFault[] = []
-  let nameless = false
+  let hasUnidentifiedFault = false
   for (const entry of parsed.objects) {
-    if (isOfTools(path, entry)) continue
-    const read = readEntry(entry, reading)
-    if (read === undefined) continue
-    if (!('invalid' in read)) {
-      objects.push(read)
+    if (isToolConfig(path, entry)) continue
+    const result = readEntry(entry, filter)
+    if (result === undefined) continue
+    if (!('invalid' in result)) {
+      objects.push(result)
       continue
     }
     const fault = isAboutBgp(entry) ? 'BGPObjectInvalid' : 'ObjectInvalid'
-    faults.push({ fault, where: `${path}:${entry.line}`, message: read.invalid, ...(read.foundIn && { foundIn: read.foundIn }) })
-    const stand = read.id === undefined ? undefined : before.get(read.id)
-    if (stand !== undefined) objects.push(stand)
-    if (read.id === undefined) nameless = true
+    faults.push({
+      fault,
+      where: `${path}:${entry.line}`,
+      message: result.invalid,
+      ...(result.foundIn && { foundIn: result.foundIn }),
+    })
+    const lastValid = result.id === undefined ? undefined : before.get(result.id)
+    if (lastValid !== undefined) objects.push(lastValid)
+    if (result.id === undefined) hasUnidentifiedFault = true
   }
-  if (nameless) {
-    const there = new Set(objects.map(({ id }) => id))
-    objects.push(...[...before.values()].filter(({ id }) => !there.has(id)))
+  if (hasUnidentifiedFault) {
+    const presentIds = new Set(objects.map(({ id }) => id))
+    objects.push(...[...before.values()].filter(({ id }) => !presentIds.has(id)))
   }
   return { objects, faults }
 }
 
-/** Files that kustomize and Helm read beside manifests. kustomize's may lack apiVersion and kind. */
-function isOfTools(path: string, { value }: ParsedObject): boolean {
+/** Whether the entry is configuration of kustomize or Helm, which lies beside manifests but has no kind. */
+function isToolConfig(path: string, { value }: ParsedObject): boolean {
   return /(^|\/)(kustomization\.ya?ml|Chart\.yaml|values[^/]*\.ya?ml)$/.test(path) && textAt(value, 'kind') === undefined
 }
 
 interface Invalid extends Pick<ObjectFault, 'foundIn'> {
   readonly invalid: string
-  /** The identity of an object; undefined if that is unreadable too. */
+  /** The object's `Kind namespace/name`, unless its metadata is unreadable too. */
   readonly id?: string
 }
 
-function readEntry({ value, line, broken }: ParsedObject, reading: ManifestFilter): ManifestObject | Invalid | undefined {
+/** Parses one object of a file. Returns undefined for a kind that Clarion does not read. */
+function readEntry({ value, line, broken }: ParsedObject, filter: ManifestFilter): ManifestObject | Invalid | undefined {
   if (broken !== undefined) return { invalid: broken }
   if (!isPlainObject(value)) return { invalid: 'is not an object with apiVersion, kind and metadata' }
   const { apiVersion, kind } = value
   if (typeof apiVersion !== 'string' || typeof kind !== 'string') return { invalid: 'apiVersion and kind: expected text in both' }
-  if (!isRead(kind)) return undefined
-  const known = KINDS[kind].apiVersion
-  if (groupOf(apiVersion) !== groupOf(known)) return undefined
+  if (!isReadKind(kind)) return undefined
+  const expectedVersion = KINDS[kind].apiVersion
+  if (groupOf(apiVersion) !== groupOf(expectedVersion)) return undefined
   const id = idOf(kind, value.metadata)
   const stored = inStoredForm(value)
-  if ('invalid' in stored) return refused(kind, stored, { id, line })
+  if ('invalid' in stored) return reject(kind, stored, { id, line })
   const { object } = stored
-  if (object.apiVersion !== known) return invalid(`${id ?? kind}: apiVersion is ${apiVersion}: write ${known}`, id)
-  const { status, ...applied } = object
-  const hasOwnStatus = known.startsWith('metallb.io/') || known.startsWith('clarion.dev/') // the API server drops it from applied objects
-  const read = readKind(kind, hasOwnStatus ? applied : object, { id, line }, reading)
-  const why = read === undefined || 'invalid' in read ? undefined : reading.whyRefused?.(object, read)
-  return why === undefined ? read : refused(kind, { invalid: why }, { id, line })
+  if (object.apiVersion !== expectedVersion)
+    return invalid(`${id ?? kind}: apiVersion is ${apiVersion}: write ${expectedVersion}`, id)
+  const { status, ...withoutStatus } = object
+  // The API server drops the status from an applied object of these groups.
+  const ignoresStatus = expectedVersion.startsWith('metallb.io/') || expectedVersion.startsWith('clarion.dev/')
+  const result = readKind(kind, ignoresStatus ? withoutStatus : object, { id, line }, filter)
+  const why = result === undefined || 'invalid' in result ? undefined : filter.whyRefused?.(object, result)
+  return why === undefined ? result : reject(kind, { invalid: why }, { id, line })
 }
 
-function readKind(kind: ReadKind, value: Plain, place: Place, reading: ManifestFilter): ManifestObject | Invalid | undefined {
-  const { namespace: ours, hash, isSpeaker } = reading
+function readKind(kind: ReadKind, value: Plain, place: Place, filter: ManifestFilter): ManifestObject | Invalid | undefined {
+  const { namespace: ownNamespace, hash, isSpeaker } = filter
   switch (kind) {
     case 'Service': {
-      const read = KINDS[kind].read(value)
-      if ('invalid' in read) return refused(kind, read, place)
-      const { object, view } = read
-      return { ...found(kind, admitService(object, view, hash), place), dated: object.metadata.creationTimestamp !== undefined }
+      const result = KINDS[kind].read(value)
+      if ('invalid' in result) return reject(kind, result, place)
+      const { object, view } = result
+      return { ...accept(kind, admitService(object, view, hash), place), dated: object.metadata.creationTimestamp !== undefined }
     }
     case 'Pod': {
-      const read = KINDS[kind].read(value)
-      if ('invalid' in read) return refused(kind, read, place)
-      const { namespace, labels } = read.object.metadata
-      const counts = namespace === ours && isSpeaker(new Map(Object.entries(labels)))
-      return found(kind, counts ? read.view : undefined, place)
+      const result = KINDS[kind].read(value)
+      if ('invalid' in result) return reject(kind, result, place)
+      const { namespace, labels } = result.object.metadata
+      const isSpeakerPod = namespace === ownNamespace && isSpeaker(new Map(Object.entries(labels)))
+      return accept(kind, isSpeakerPod ? result.view : undefined, place)
     }
     case 'Secret': {
-      const read = KINDS[kind].read(value)
-      if ('invalid' in read) return refused(kind, read, place)
-      const { namespace, name } = read.object.metadata
-      if (namespace !== ours) return found(kind, undefined, place)
-      return { ...found(kind, name === GOSSIP_SECRET_NAME ? read.view : undefined, place), password: [name, readPassword(value)] }
+      const result = KINDS[kind].read(value)
+      if ('invalid' in result) return reject(kind, result, place)
+      const { namespace, name } = result.object.metadata
+      if (namespace !== ownNamespace) return accept(kind, undefined, place)
+      return {
+        ...accept(kind, name === GOSSIP_SECRET_NAME ? result.view : undefined, place),
+        password: [name, readPassword(value)],
+      }
     }
     case 'AddressReservation': {
-      const read = KINDS[kind].read(value)
-      if ('invalid' in read) return refused(kind, read, place)
-      const view = { ...identified(read.view, kind, hash), chosen: [] } // those are in the state folder
-      return { ...found(kind, view, place), dated: read.object.metadata.creationTimestamp !== undefined }
+      const result = KINDS[kind].read(value)
+      if ('invalid' in result) return reject(kind, result, place)
+      // The chosen IPs come from the state file, not from the manifest.
+      const view = { ...identified(result.view, kind, hash), chosen: [] }
+      return { ...accept(kind, view, place), dated: result.object.metadata.creationTimestamp !== undefined }
     }
     case 'AddressQuota': {
-      const read = KINDS[kind].read(value)
-      return 'invalid' in read ? refused(kind, read, place) : found(kind, identified(read.view, kind, hash), place)
+      const result = KINDS[kind].read(value)
+      return 'invalid' in result ? reject(kind, result, place) : accept(kind, identified(result.view, kind, hash), place)
     }
     case 'Node':
-      return asRead(kind, KINDS[kind].read(value), place)
+      return acceptIfValid(kind, KINDS[kind].read(value), place)
     case 'ServiceCIDR':
-      return asRead(kind, KINDS[kind].read(value), place)
+      return acceptIfValid(kind, KINDS[kind].read(value), place)
     case 'EndpointSlice':
-      return asRead(kind, KINDS[kind].read(value), place)
+      return acceptIfValid(kind, KINDS[kind].read(value), place)
     case 'Namespace':
-      return asRead(kind, KINDS[kind].read(value, ours), place)
+      return acceptIfValid(kind, KINDS[kind].read(value, ownNamespace), place)
     case 'IPAddressPool':
-      return ofOurs(kind, KINDS[kind].read(value), place, ours)
+      return acceptIfInNamespace(kind, KINDS[kind].read(value), place, ownNamespace)
     case 'L2Advertisement':
-      return ofOurs(kind, KINDS[kind].read(value), place, ours)
+      return acceptIfInNamespace(kind, KINDS[kind].read(value), place, ownNamespace)
     case 'BGPAdvertisement':
-      return ofOurs(kind, KINDS[kind].read(value), place, ours)
+      return acceptIfInNamespace(kind, KINDS[kind].read(value), place, ownNamespace)
     case 'BGPPeer':
-      return ofOurs(kind, KINDS[kind].read(value), place, ours)
+      return acceptIfInNamespace(kind, KINDS[kind].read(value), place, ownNamespace)
     case 'BFDProfile':
-      return ofOurs(kind, KINDS[kind].read(value), place, ours)
+      return acceptIfInNamespace(kind, KINDS[kind].read(value), place, ownNamespace)
     case 'Community':
-      return ofOurs(kind, KINDS[kind].read(value), place, ours)
+      return acceptIfInNamespace(kind, KINDS[kind].read(value), place, ownNamespace)
     case 'AddressClaim':
-      return undefined // claims live in the state folder; one in a manifest is a copy
+      // The valid claims are state files, so one in a manifest is only a copy.
+      return undefined
   }
 }
 
@@ -209,33 +226,36 @@ interface Read<V> {
   readonly view: V
 }
 
-const found = <K extends Kind, V>(kind: K, view: V, { id = '', line }: Place) => ({ kind, id, line, view })
+const accept = <K extends Kind, V>(kind: K, view: V, { id = '', line }: Place) => ({ kind, id, line, view })
 
-const LONGEST_NAME = 140 // in a message; nonsense may have a longer one
-const refused = (kind: Kind, read: Invalid, { id }: Place): Invalid =>
-  invalid(`${id !== undefined && id.length <= LONGEST_NAME ? id : kind}: ${read.invalid}`, id)
+/** A longer ID is left out of messages, because an invalid name can have any length. */
+const MAX_ID_LENGTH = 140
+const reject = (kind: Kind, result: Invalid, { id }: Place): Invalid =>
+  invalid(`${id !== undefined && id.length <= MAX_ID_LENGTH ? id : kind}: ${result.invalid}`, id)
 
-function asRead<K extends Kind, V>(kind: K, read: Read<V> | Invalid, place: Place) {
-  return 'invalid' in read ? refused(kind, read, place) : found(kind, read.view, place)
+function acceptIfValid<K extends Kind, V>(kind: K, result: Read<V> | Invalid, place: Place) {
+  return 'invalid' in result ? reject(kind, result, place) : accept(kind, result.view, place)
 }
 
-/** MetalLB's webhook accepts its objects only in its own namespace, with these words. */
-function ofOurs<K extends Kind, V>(
+/** Rejects a configuration object outside Clarion's namespace, with the message of MetalLB's webhook. */
+function acceptIfInNamespace<K extends Kind, V>(
   kind: K,
-  read: (Read<V> & { readonly object: { readonly metadata: { readonly namespace: string } } }) | Invalid,
+  result: (Read<V> & { readonly object: { readonly metadata: { readonly namespace: string } } }) | Invalid,
   place: Place,
-  ours: string,
+  ownNamespace: string,
 ) {
-  const isElsewhere = !('invalid' in read) && read.object.metadata.namespace !== ours
-  const message = `${place.id ?? kind}: resource must be created in ${ours} namespace`
-  return isElsewhere ? { ...invalid(message, place.id), foundIn: read.object.metadata.namespace } : asRead(kind, read, place)
+  const isElsewhere = !('invalid' in result) && result.object.metadata.namespace !== ownNamespace
+  const message = `${place.id ?? kind}: resource must be created in ${ownNamespace} namespace`
+  return isElsewhere
+    ? { ...invalid(message, place.id), foundIn: result.object.metadata.namespace }
+    : acceptIfValid(kind, result, place)
 }
 
 function invalid(message: string, id: string | undefined): Invalid {
   return id === undefined ? { invalid: message } : { invalid: message, id }
 }
 
-/** No address depends on it, whatever it contains. */
+/** Whether the entry is of a BGP kind. Its faults are classed apart, because no IP depends on it. */
 function isAboutBgp({ value }: ParsedObject): boolean {
   return isPlainObject(value) && typeof value.kind === 'string' && isBgpKind(value.kind)
 }
@@ -248,12 +268,12 @@ export function withNamespace(value: Plain, namespace: string): Plain {
   return isClusterWide || value.metadata.namespace ? value : { ...value, metadata: { ...value.metadata, namespace } }
 }
 
-/** Programs only write the other kinds. */
+/** The kinds that are read from manifests: all but the statuses, which the programs write. */
 type ReadKind = ManifestObject['kind'] | 'AddressClaim'
-const STATUSES: readonly string[] = ['ServiceL2Status', 'ServiceBGPStatus', 'ConfigurationState']
+const STATUS_KINDS: readonly string[] = ['ServiceL2Status', 'ServiceBGPStatus', 'ConfigurationState']
 
-function isRead(kind: string): kind is ReadKind {
-  return Object.hasOwn(KINDS, kind) && !STATUSES.includes(kind)
+function isReadKind(kind: string): kind is ReadKind {
+  return Object.hasOwn(KINDS, kind) && !STATUS_KINDS.includes(kind)
 }
 
 function groupOf(apiVersion: string): string {

@@ -4,14 +4,14 @@ import { type LabelSelectorRequirement, parseSelector, type Selector, type Selec
 const REQUIREMENT =
   /^\s*(?:(?<set>[^\s=!(),]+)\s+(?<operator>in|notin)\s*\((?<values>[^()]*)\)|(?<key>[^\s=!(),]+)\s*(?<sign>==?|!=)\s*(?<value>[^\s=!(),]*)|(?<no>!)?\s*(?<alone>[^\s=!(),]+))\s*(?:,|$)/
 
-/** A selector as in kubectl and MetalLB's `--ml-labels`. */
+/** Parses a label selector in the text form of kubectl and of MetalLB's `--ml-labels`. */
 export function parseSelectorText(text: string): Selector | SelectorFault {
   const matchExpressions: LabelSelectorRequirement[] = []
   for (let rest = text; rest.trim() !== ''; ) {
-    const found = REQUIREMENT.exec(rest)
-    if (found === null) return { fault: 'SelectorInvalid', message: `not a label selector: ${JSON.stringify(rest)}` }
-    matchExpressions.push(requirementOf(found.groups ?? {}))
-    rest = rest.slice(found[0].length)
+    const match = REQUIREMENT.exec(rest)
+    if (match === null) return { fault: 'SelectorInvalid', message: `not a label selector: ${JSON.stringify(rest)}` }
+    matchExpressions.push(requirementOf(match.groups ?? {}))
+    rest = rest.slice(match[0].length)
   }
   return parseSelector({ matchExpressions })
 }

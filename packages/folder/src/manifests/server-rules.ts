@@ -1,6 +1,7 @@
 /**
- * What an API server refuses although it fits our schemas: Kubernetes' rules for metadata and Services, the CEL rules of the CRDs, and
- * changes of immutable fields. A folder that is the cluster has none of these rules. test/apiserver/commands/plan.test.ts compares them with a server.
+ * Predicts which objects an API server would refuse although they fit our schemas. It repeats Kubernetes' validation of metadata
+ * and Services, the CEL rules of the CRDs, and the immutability of fields. Programs that run on a folder do not apply these
+ * rules. test/apiserver/commands/plan.test.ts compares them with a real server.
  */
 import { isDeepStrictEqual } from 'node:util'
 import type { ClusterFacts } from '@clarion/cluster'
@@ -10,11 +11,11 @@ import { at, dnsLabel, dnsName, type Plain, parseAs } from '@clarion/kinds'
 import * as z from 'zod'
 import type { ManifestObject } from './read-manifest.ts'
 
-/** Each rule is false or the message of its violation. */
+/** One entry per rule, written as `isViolated && 'message'`. */
 type Violations = readonly (string | false)[]
 type ViewOf<K extends ManifestObject['kind']> = Extract<ManifestObject, { kind: K }>['view']
 
-/** Returns the first violated rule. Without a cluster, every object is new. */
+/** Returns the message of the first violated rule. Without `cluster`, the object is checked as a new one. */
 export function whyServerRefuses(value: Plain, object: ManifestObject, cluster: ClusterFacts | undefined): string | undefined {
   return [...checkMetadata(value), ...checkSpec(value, object, cluster)].find((violation) => violation !== false)
 }
@@ -44,26 +45,30 @@ function checkSpec(value: Plain, { kind, view }: ManifestObject, cluster: Cluste
   }
 }
 
+/** A label's value, or a key without its prefix: at most 63 characters, alphanumeric at both ends. */
 const NAME = '[A-Za-z0-9](?:[-\\w.]{0,61}[A-Za-z0-9])?'
-const KEY = new RegExp(`^(?:${dnsName}/)?${NAME}$`)
+const QUALIFIED_NAME = new RegExp(`^(?:${dnsName}/)?${NAME}$`)
 const LABEL_VALUE = new RegExp(`^(?:${NAME})?$`)
 
 function checkMetadata(value: Plain): Violations {
   const keys = Object.keys(at(value, 'metadata', 'annotations') ?? {})
   return [
-    ...keys.map((key) => !KEY.test(key.toLowerCase()) && `metadata.annotations: ${JSON.stringify(key)} is not a valid key`),
+    ...keys.map(
+      (key) => !QUALIFIED_NAME.test(key.toLowerCase()) && `metadata.annotations: ${JSON.stringify(key)} is not a valid key`,
+    ),
     ...checkLabels(value, 'metadata', 'labels'),
   ]
 }
 
 function checkLabels(value: Plain, ...path: readonly string[]): Violations {
   return Object.entries(at(value, ...path) ?? {}).flatMap(([key, text]) => [
-    !KEY.test(key) && `${path.join('.')}: ${JSON.stringify(key)} is not a valid key`,
+    !QUALIFIED_NAME.test(key) && `${path.join('.')}: ${JSON.stringify(key)} is not a valid key`,
     !LABEL_VALUE.test(String(text)) && `${path.join('.')}.${key}: a label has at most 63 letters, digits, and inner -, _ or .`,
   ])
 }
 
 const portNumber = (min: 0 | 1) => z.int().min(min).max(65_535)
+/** A port's name: empty, or up to 15 lower-case letters, digits and inner hyphens, with at least one letter. */
 const portName = z
   .string()
   .regex(/^$|^(?=.{1,15}$)(?=.*[a-z])[a-z0-9]+(-[a-z0-9]+)*$/, 'is no port name: write numbers without quotes')
@@ -76,7 +81,7 @@ const servicePort = z.object({
   nodePort: portNumber(0).optional(),
 })
 
-const loadBalancer = z.object({
+const loadBalancerSchema = z.object({
   spec: z.object({
     ports: z.array(servicePort, 'a load balancer needs a port').min(1, 'a load balancer needs a port'),
     clusterIP: z
@@ -85,7 +90,7 @@ const loadBalancer = z.object({
       .optional(),
     ipFamilies: z.array(z.string().toLowerCase()).default([]),
     ipFamilyPolicy: z.string().optional(),
-    loadBalancerClass: z.string().regex(KEY, 'is not a name such as example.com/lan').optional(),
+    loadBalancerClass: z.string().regex(QUALIFIED_NAME, 'is not a name such as example.com/lan').optional(),
     loadBalancerSourceRanges: z.array(z.string().trim().refine(parseCidr, 'is not a CIDR')).optional(),
     externalIPs: z.array(z.string().refine(parseIp, 'is not an address')).optional(),
     sessionAffinity: z.enum(['None', 'ClientIP', '']).optional(),
@@ -96,38 +101,42 @@ const loadBalancer = z.object({
 
 function checkService(value: Plain, view: ServiceView, cluster: ClusterFacts | undefined): Violations {
   if (!view.isLoadBalancer) return []
-  const read = parseAs(loadBalancer, value)
-  if ('invalid' in read) return [read.invalid]
-  const { ports, ipFamilies, ipFamilyPolicy } = read.object.spec
+  const parsed = parseAs(loadBalancerSchema, value)
+  if ('invalid' in parsed) return [parsed.invalid]
+  const { ports, ipFamilies, ipFamilyPolicy } = parsed.object.spec
   const names = new Set(ports.map(({ name }) => name))
-  const there = cluster?.services.get(view.key)
-  const served: readonly string[] = cluster?.serviceCidrs?.get('kubernetes')?.map(({ family }) => family) ?? ['ipv4', 'ipv6']
-  const needed = ipFamilyPolicy === 'RequireDualStack' ? ['ipv4', 'ipv6'] : ipFamilies
-  const isSingleStack = (ipFamilyPolicy ?? there?.familyPolicy ?? 'SingleStack') === 'SingleStack'
+  const existing = cluster?.services.get(view.key)
+  const clusterFamilies: readonly string[] = cluster?.serviceCidrs?.get('kubernetes')?.map(({ family }) => family) ?? [
+    'ipv4',
+    'ipv6',
+  ]
+  const neededFamilies = ipFamilyPolicy === 'RequireDualStack' ? ['ipv4', 'ipv6'] : ipFamilies
+  const isSingleStack = (ipFamilyPolicy ?? existing?.familyPolicy ?? 'SingleStack') === 'SingleStack'
   return [
     ...checkLabels(value, 'spec', 'selector'),
     ports.length > 1 && (names.has('') || names.size < ports.length) && 'spec.ports: each of several ports needs its own name',
     view.ports.length < ports.length && 'spec.ports: a port is listed twice',
     new Set(ipFamilies).size < ipFamilies.length && 'spec.ipFamilies: a family is listed twice',
-    !there &&
+    !existing &&
       ipFamilies.length > 1 &&
       isSingleStack &&
       'spec.ipFamilyPolicy: two families need PreferDualStack or RequireDualStack',
-    needed.some((family) => !served.includes(family)) && `spec.ipFamilies: the cluster has only ${served}`,
-    ...(there === undefined ? [] : checkServiceEdit(there, view, ipFamilies[0])),
+    neededFamilies.some((family) => !clusterFamilies.includes(family)) &&
+      `spec.ipFamilies: the cluster has only ${clusterFamilies}`,
+    ...(existing === undefined ? [] : checkServiceEdit(existing, view, ipFamilies[0])),
   ]
 }
 
-function checkServiceEdit(there: ServiceView, view: ServiceView, primaryFamily: string | undefined): Violations {
+function checkServiceEdit(existing: ServiceView, view: ServiceView, primaryFamily: string | undefined): Violations {
   const immutable = (field: string) => `${field} cannot change: delete the Service and create it again`
   return [
-    there.isLoadBalancer && there.loadBalancerClass !== view.loadBalancerClass && immutable('spec.loadBalancerClass'),
-    isChanged(there.clusterIps?.[0], view.clusterIps?.[0]) && immutable('spec.clusterIP'),
-    isChanged(there.primaryFamily, primaryFamily) && immutable('the first of spec.ipFamilies'),
+    existing.isLoadBalancer && existing.loadBalancerClass !== view.loadBalancerClass && immutable('spec.loadBalancerClass'),
+    isChanged(existing.clusterIps?.[0], view.clusterIps?.[0]) && immutable('spec.clusterIP'),
+    isChanged(existing.primaryFamily, primaryFamily) && immutable('the first of spec.ipFamilies'),
   ]
 }
 
-/** An immutable field may be added or left out. */
+/** Whether an immutable field changes. Adding it or leaving it out is no change. */
 function isChanged(before: unknown, after: unknown): boolean {
   return before !== undefined && after !== undefined && !isDeepStrictEqual(before, after)
 }
@@ -147,17 +156,17 @@ function checkReservation({ name, spec }: ViewOf<'AddressReservation'>, cluster:
   ]
 }
 
-/** CEL accepts no IPv4 address in the notation of IPv6. */
+/** Mirrors the CEL rule for an entry of `spec.addresses`. CEL refuses IPv4-mapped addresses such as ::ffff:192.0.2.1. */
 function isAddressEntry(entry: string): boolean {
   if (/::ffff:.*\./i.test(entry)) return false
   return entry.includes('-') ? entry.split('-').every((end) => parseIp(end.trim())) : Boolean(parseIp(entry) ?? parseCidr(entry))
 }
 
 function checkPeer({ name, spec }: ViewOf<'BGPPeer'>, cluster: ClusterFacts | undefined): Violations {
-  const there = cluster?.config.bgp?.peers.find((peer) => peer.name === name)
+  const existing = cluster?.config.bgp?.peers.find((peer) => peer.name === name)
   const seconds = Math.trunc(parseDuration(spec.connectTime ?? '1s') ?? 0) / 1_000
   return [
     !(Number.isInteger(seconds) && seconds >= 1 && seconds <= 65_535) && 'spec.connectTime: whole seconds from 1s to 65535s',
-    isChanged(there?.spec.enableGracefulRestart, spec.enableGracefulRestart) && 'spec.enableGracefulRestart cannot change',
+    isChanged(existing?.spec.enableGracefulRestart, spec.enableGracefulRestart) && 'spec.enableGracefulRestart cannot change',
   ]
 }

@@ -1,4 +1,7 @@
-/** The controller of a folder keeps the names of the BGPPeers that existed before the upgrade to a Clarion with BGP. */
+/**
+ * Stores the "dormant peers" of a folder: the BGPPeers that existed before the upgrade from a Clarion without BGP. Speakers do
+ * not dial them unasked, because another program may serve them.
+ */
 import { existsSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { DONE, type DormantPeers } from '@clarion/cluster'
@@ -9,23 +12,26 @@ import { readFileText } from '../files.ts'
 import { ownFile, parseStateFile, STATE } from './state-files.ts'
 import type { StateStore } from './state-store.ts'
 
-const FILE = `${STATE}/controller/dormant-peers.yaml`
-const parsedList = z.object({ object: z.object({ peers: z.array(z.string()) }) })
+const PEERS_FILE = `${STATE}/controller/dormant-peers.yaml`
+const peersFileSchema = z.object({ object: z.object({ peers: z.array(z.string()) }) })
 
-/** The controller of every release writes a ConfigurationState. In a new folder, this release writes an empty list before it. */
+/**
+ * Whether a controller of any release has run here, as its ConfigurationState shows. In a new folder, this release first writes
+ * an empty list of peers. So a ConfigurationState without that list means an upgrade.
+ */
 export const hasControllerRun = (root: string): boolean =>
   existsSync(join(root, dirname(ownFile('controller', 'configurationstates', 'any'))))
 
 export async function readDormantPeers(root: string): Promise<DormantPeers> {
   const hasRun = hasControllerRun(root)
   try {
-    return parsedList.parse(parseStateFile(await readFileText(join(root, FILE)))).object.peers
+    return peersFileSchema.parse(parseStateFile(await readFileText(join(root, PEERS_FILE)))).object.peers
   } catch (error) {
     if (!isAbsence(error)) return 'unread'
     return hasRun ? 'unlisted' : []
   }
 }
 
-/** The first list stays. */
+/** Writes the list, unless one exists already. */
 export const listDormantPeers = (peers: readonly string[], store: Pick<StateStore, 'edit'>): Promise<Outcome> =>
-  store.edit(FILE, (now) => (now === undefined ? { write: { peers } } : DONE))
+  store.edit(PEERS_FILE, (current) => (current === undefined ? { write: { peers } } : DONE))

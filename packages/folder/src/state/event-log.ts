@@ -18,10 +18,14 @@ export interface EventLogOptions {
   readonly wallNow: () => number
 }
 
-/** Events of one writer: a repeated event is counted in its object; if there are too many, the ones with the longest silence go. */
+/**
+ * Writes a program's Events as files. A repeated event raises the count in its file. Beyond MAX_EVENTS, the least recent ones are
+ * deleted.
+ */
 export class EventLog {
   readonly #options: EventLogOptions
-  readonly #paths: Set<string> // the longest silence first
+  /** The events' files, with the least recently written one first. */
+  readonly #paths: Set<string>
 
   private constructor(options: EventLogOptions, paths: Iterable<string>) {
     this.#options = options
@@ -30,11 +34,11 @@ export class EventLog {
 
   static async open(options: EventLogOptions): Promise<EventLog> {
     const directory = `${STATE}/${options.writer}/events`
-    const full = join(options.root, directory)
+    const fullPath = join(options.root, directory)
     const files: { path: string; changedAt: number }[] = []
-    for (const name of await namesIn(full)) {
+    for (const name of await namesIn(fullPath)) {
       if (!name.endsWith('.yaml')) continue
-      const { mtimeMs } = await stat(join(full, name))
+      const { mtimeMs } = await stat(join(fullPath, name))
       files.push({ path: `${directory}/${name}`, changedAt: mtimeMs })
     }
     files.sort((a, b) => a.changedAt - b.changedAt)
@@ -50,10 +54,10 @@ export class EventLog {
     const about = eventAbout(event, this.#options.namespace)
     const name = `${about.name}.${hash(eventSubject(event)).slice(0, 16)}`
     const path = ownFile(writer, 'events', `${about.namespace}.${name}`)
-    const outcome = await store.edit(path, (now) => {
+    const outcome = await store.edit(path, (existing) => {
       const time = wallNow()
-      if (now === undefined) return { write: eventObject(event, { name, about, source, instance: writer }, time) }
-      return { write: mergePatch(now, eventAgain(typeof now.count === 'number' ? now.count : 1, time)) }
+      if (existing === undefined) return { write: eventObject(event, { name, about, source, instance: writer }, time) }
+      return { write: mergePatch(existing, eventAgain(typeof existing.count === 'number' ? existing.count : 1, time)) }
     })
     if (!outcome.done) return outcome
     this.#paths.delete(path)

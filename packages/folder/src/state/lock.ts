@@ -6,80 +6,84 @@ import { codeOf, isAbsence, StartRefused } from '@clarion/program/error-of'
 
 /** The right to write in a directory, held by one process at a time. */
 export interface Lock {
-  /** The dead process that had it before. */
+  /** The pid of the dead process from which the lock was taken over, if any. */
   readonly takenFrom: number | undefined
-  /** False when a person removed or replaced it: another process may write then, and this one must not. */
+  /** False if somebody has removed or replaced the lock file. Another process may then write, and this one must not. */
   isHeld(): Promise<boolean>
   release(): Promise<void>
 }
 
-/** Another process writes there. The message is for the person who started the program. */
+/** Another process has the lock. The message is for the person who started the program. */
 export class LockedError extends StartRefused {}
 
 interface Holder {
   readonly host: string
   readonly pid: number
-  /** Start time, in a form that changes with every boot: a pid can come again, but not with the same start time. */
+  /** The boot ID and the process's start time, which tell the holder from a later process with the same pid. */
   readonly started: string
 }
 
-/** Takes `directory`/lock, from a dead process too. Rejects with LockedError while another one lives. */
+/** Takes the file `lock` in the directory, if necessary from a dead process. Rejects with LockedError if its holder may be alive. */
 export async function takeLock(directory: string): Promise<Lock> {
   await mkdir(directory, { recursive: true })
   const path = join(directory, 'lock')
   const token = String(process.hrtime.bigint())
-  const mine = JSON.stringify({ host: hostname(), pid: process.pid, started: await startOf(process.pid), token })
-  const candidate = join(directory, `.lock.${process.pid}.${token}.tmp`)
-  await writeFile(candidate, mine, { flag: 'wx' })
+  const ownText = JSON.stringify({ host: hostname(), pid: process.pid, started: await processStartOf(process.pid), token })
+  const candidatePath = join(directory, `.lock.${process.pid}.${token}.tmp`)
+  await writeFile(candidatePath, ownText, { flag: 'wx' })
   try {
     let takenFrom: number | undefined
-    while (!(await linked(candidate, path))) {
-      const text = await textOf(path)
+    while (!(await tryLink(candidatePath, path))) {
+      const text = await readIfExists(path)
       if (text === undefined) continue
-      const holder = holderOf(text)
+      const holder = parseHolder(text)
       await refuseIfAlive(holder, path)
-      if (await replaceDead(path, text, candidate)) {
+      if (await replaceDead(path, text, candidatePath)) {
         takenFrom = holder?.pid
         break
       }
     }
     return {
       takenFrom,
-      isHeld: async () => (await textOf(path)) === mine,
+      isHeld: async () => (await readIfExists(path)) === ownText,
       release: async () => {
-        if ((await textOf(path)) === mine) await rm(path, { force: true })
+        if ((await readIfExists(path)) === ownText) await rm(path, { force: true })
       },
     }
   } finally {
-    await rm(candidate, { force: true })
+    await rm(candidatePath, { force: true })
   }
 }
 
 /**
- * Replaces the dead process's lock by the candidate. If several try, the one that links its name to the dead one's text first wins; the
- * others find another lock then, and get false.
+ * Replaces a dead process's lock file by the candidate. Several processes may try at once, so each must first take a second lock,
+ * named after the dead one's text. Returns false if another process has already replaced the file, and rejects if one is just
+ * doing so.
  */
-export async function replaceDead(path: string, dead: string, candidate: string): Promise<boolean> {
-  const turn = join(dirname(path), `.lock.${createHash('sha256').update(dead).digest('hex').slice(0, 16)}.taking`)
-  if (!(await linked(candidate, turn))) {
-    const text = await textOf(turn)
+export async function replaceDead(path: string, deadText: string, candidatePath: string): Promise<boolean> {
+  const takeoverLock = join(dirname(path), `.lock.${createHash('sha256').update(deadText).digest('hex').slice(0, 16)}.taking`)
+  if (!(await tryLink(candidatePath, takeoverLock))) {
+    const text = await readIfExists(takeoverLock)
     if (text === undefined) return false
-    await refuseIfAlive(holderOf(text), turn)
-    throw new LockedError(`a process died while it took ${path} over; remove ${turn}`)
+    await refuseIfAlive(parseHolder(text), takeoverLock)
+    throw new LockedError(`a process died while it took ${path} over; remove ${takeoverLock}`)
   }
   try {
-    if ((await textOf(path)) !== dead) return false
-    await rename(candidate, path)
+    if ((await readIfExists(path)) !== deadText) return false
+    await rename(candidatePath, path)
     return true
   } finally {
-    await rm(turn, { force: true })
+    await rm(takeoverLock, { force: true })
   }
 }
 
-/** A hard link appears at once and whole, or not at all. */
-async function linked(candidate: string, path: string): Promise<boolean> {
+/**
+ * Creates `path` as a hard link, or returns false if it exists. Unlike a newly written file, a link appears atomically with its
+ * content.
+ */
+async function tryLink(candidatePath: string, path: string): Promise<boolean> {
   try {
-    await link(candidate, path)
+    await link(candidatePath, path)
     return true
   } catch (error) {
     if (codeOf(error) === 'EEXIST') return false
@@ -88,16 +92,17 @@ async function linked(candidate: string, path: string): Promise<boolean> {
 }
 
 async function refuseIfAlive(holder: Holder | undefined, path: string): Promise<void> {
-  if (holder === undefined) return // no valid lock: its writer died, or never existed
+  // An unparsable lock file has no living holder.
+  if (holder === undefined) return
   if (holder.host !== hostname()) {
     throw new LockedError(`${path} is held by process ${holder.pid} on ${holder.host}; if that one is gone, remove the file`)
   }
-  if ((await startOf(holder.pid)) === holder.started) {
+  if ((await processStartOf(holder.pid)) === holder.started) {
     throw new LockedError(`process ${holder.pid} writes here already (${path}); stop it first`)
   }
 }
 
-async function textOf(path: string): Promise<string | undefined> {
+async function readIfExists(path: string): Promise<string | undefined> {
   try {
     return await readFile(path, 'utf8')
   } catch (error) {
@@ -106,7 +111,7 @@ async function textOf(path: string): Promise<string | undefined> {
   }
 }
 
-function holderOf(text: string): Holder | undefined {
+function parseHolder(text: string): Holder | undefined {
   try {
     const value: unknown = JSON.parse(text)
     if (typeof value !== 'object' || value === null) return undefined
@@ -118,11 +123,11 @@ function holderOf(text: string): Holder | undefined {
   }
 }
 
-/** Boot and start time of a process; undefined if it does not exist. Without /proc only its existence is known. */
-async function startOf(pid: number): Promise<string | undefined> {
-  const boot = await textOf('/proc/sys/kernel/random/boot_id')
+/** Returns `Holder.started` for a pid, or undefined if there is no such process. Without /proc, it can only say `alive`. */
+async function processStartOf(pid: number): Promise<string | undefined> {
+  const boot = await readIfExists('/proc/sys/kernel/random/boot_id')
   if (boot === undefined) return isAlive(pid) ? 'alive' : undefined
-  const stat = await textOf(`/proc/${pid}/stat`)
+  const stat = await readIfExists(`/proc/${pid}/stat`)
   // The second field is the command in parentheses and may contain anything; starttime is field 22 (proc_pid_stat(5)).
   const started = stat?.slice(stat.lastIndexOf(')') + 2).split(' ')[19]
   return started === undefined ? undefined : `${boot.trim()}:${started}`

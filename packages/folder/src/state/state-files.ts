@@ -39,42 +39,43 @@ import * as z from 'zod'
  * A Service's file goes when its manifest goes (and nothing else in the folder is unreadable); a claim stays until it is released.
  */
 export const STATE = '.clarion'
-const SERVICES = `${STATE}/controller/services`
-const CLAIMS = `${STATE}/controller/addressclaims`
-const RESERVATIONS = `${STATE}/controller/addressreservations`
-const SPEAKER_PLACES = /^\.clarion\/speaker-[^/]+(?:\/(?:servicel2statuses|configurationstates)(?:\/[^./][^/]*)?)?$/
+const SERVICES_DIR = `${STATE}/controller/services`
+const CLAIMS_DIR = `${STATE}/controller/addressclaims`
+const RESERVATIONS_DIR = `${STATE}/controller/addressreservations`
+/** Matches a speaker's directory, its two subdirectories that the controller reads, and the visible files in them. */
+const SPEAKER_REPORT_PATH = /^\.clarion\/speaker-[^/]+(?:\/(?:servicel2statuses|configurationstates)(?:\/[^./][^/]*)?)?$/
 
 export function serviceFile(key: ServiceKey): string {
   const { namespace, name } = keyParts(key)
-  return `${SERVICES}/${namespace}/${name}.yaml`
+  return `${SERVICES_DIR}/${namespace}/${name}.yaml`
 }
 
 export function claimFile(address: Ip): string {
-  return `${CLAIMS}/${claimName(address)}.yaml`
+  return `${CLAIMS_DIR}/${claimName(address)}.yaml`
 }
 
 export function reservationFile(name: string): string {
-  return `${RESERVATIONS}/${name}.yaml`
+  return `${RESERVATIONS_DIR}/${name}.yaml`
 }
 
-/** An object outside the facts, in the directory of its writer. */
+/** Returns the path of an object in its writer's directory. `kind` is the plural in lower case. */
 export function ownFile(writer: string, kind: string, name: string): string {
   return `${STATE}/${writer}/${kind}/${name}.yaml`
 }
 
 /**
- * Whether a file or directory is part of the facts: the controller's files, and every manifest outside hidden directories. For the
- * controller also the speakers' announcements.
+ * Whether `writer` reads this file or directory into its facts. That is true of manifests outside hidden directories, and of the
+ * state of Services, claims and reservations. The controller also reads the speakers' reports.
  */
 export function counts(path: string, writer?: string): boolean {
-  if (writer === 'controller' && SPEAKER_PLACES.test(path)) return true
+  if (writer === 'controller' && SPEAKER_REPORT_PATH.test(path)) return true
   if (path === STATE || path === `${STATE}/controller`) return true
-  if ([SERVICES, CLAIMS, RESERVATIONS].some((directory) => isWithin(path, directory)))
+  if ([SERVICES_DIR, CLAIMS_DIR, RESERVATIONS_DIR].some((directory) => isWithin(path, directory)))
     return !path.split('/').slice(3).some(isHidden)
   return !path.split('/').some(isHidden)
 }
 
-/** A speaker's file, or its directory: no address depends on it. */
+/** Whether the path is in a speaker's directory. No assignment of an IP depends on those files. */
 export function isSpeakers(path: string): boolean {
   return path.startsWith(`${STATE}/speaker-`)
 }
@@ -84,7 +85,7 @@ export function nodeOfState(path: string): string | undefined {
   return /^\.clarion\/speaker-([^/]+)\/configurationstates\//.exec(path)?.[1]
 }
 
-/** Whether a file may be one of ours, by its name. */
+/** Whether the file has the extension of YAML or JSON. */
 export function isYamlName(path: string): boolean {
   return /\.(?:ya?ml|json)$/.test(path)
 }
@@ -125,7 +126,7 @@ export interface Unreadable {
 const reservationState = z.object({ metadata: clusterMeta, status: z.object({ chosen: texts }) })
 const serviceState = z.object({ metadata: namespacedMeta.extend({ name: dnsLabel }), status: serviceStatus })
 
-/** The one object of a state file. */
+/** Parses a state file, which must contain exactly one object. */
 export function parseStateFile(text: string): { readonly object: PlainObject; readonly line: number } | Unreadable {
   const parsed = parseYaml(text)
   if ('problems' in parsed) return { invalid: parsed.problems[0]?.message ?? 'no YAML', line: parsed.problems[0]?.line ?? 1 }
@@ -137,27 +138,27 @@ export function parseStateFile(text: string): { readonly object: PlainObject; re
     : { invalid: 'expected an object', line: first.line }
 }
 
-/** The content of a state file. A person may have changed it, so it is checked like a manifest. */
+/** Validates the object of a state file and builds its view. A person may have edited or moved the file. */
 export function viewState(path: string, object: PlainObject): StateObject | { readonly invalid: string } {
-  const read = path.startsWith(`${SERVICES}/`)
+  const parsed = path.startsWith(`${SERVICES_DIR}/`)
     ? serviceStateOf(object)
-    : path.startsWith(`${RESERVATIONS}/`)
+    : path.startsWith(`${RESERVATIONS_DIR}/`)
       ? chosenOf(object)
       : claimOf(object)
-  if ('invalid' in read) return read
+  if ('invalid' in parsed) return parsed
   const home =
-    'service' in read
-      ? serviceFile(read.service.key)
-      : 'claim' in read
-        ? claimFile(read.claim.address)
-        : reservationFile(read.reservation.name)
-  return home === path ? read : { invalid: `metadata: this object belongs in ${home}` }
+    'service' in parsed
+      ? serviceFile(parsed.service.key)
+      : 'claim' in parsed
+        ? claimFile(parsed.claim.address)
+        : reservationFile(parsed.reservation.name)
+  return home === path ? parsed : { invalid: `metadata: this object belongs in ${home}` }
 }
 
 function serviceStateOf(value: PlainObject): StateObject | { invalid: string } {
-  const read = parseAs(serviceState, value)
-  if ('invalid' in read) return read
-  const { metadata, status } = read.object
+  const parsed = parseAs(serviceState, value)
+  if ('invalid' in parsed) return parsed
+  const { metadata, status } = parsed.object
   return {
     service: {
       key: serviceKey(metadata.namespace, metadata.name),
@@ -170,27 +171,27 @@ function serviceStateOf(value: PlainObject): StateObject | { invalid: string } {
 }
 
 function chosenOf(value: PlainObject): StateObject | { invalid: string } {
-  const read = parseAs(reservationState, value)
-  if ('invalid' in read) return read
-  const { metadata, status } = read.object
+  const parsed = parseAs(reservationState, value)
+  if ('invalid' in parsed) return parsed
+  const { metadata, status } = parsed.object
   return { reservation: { name: metadata.name, uid: metadata.uid ?? '', chosen: status.chosen } }
 }
 
 function claimOf(value: PlainObject): StateObject | { invalid: string } {
-  const read = parseAs(addressClaimSchema, value)
-  if ('invalid' in read) return read
-  const claim = viewClaim(read.object)
+  const parsed = parseAs(addressClaimSchema, value)
+  if ('invalid' in parsed) return parsed
+  const claim = viewClaim(parsed.object)
   return 'invalid' in claim ? claim : { claim }
 }
 
-/** A speaker's status; one about another node is ignored. */
+/** Builds the view of a speaker's ServiceL2Status. It is invalid if it names another node than its directory does. */
 export function viewSpeakerStatus(
   path: string,
   object: PlainObject,
 ): { readonly view: L2StatusView | undefined } | { readonly invalid: string } {
-  const read = parseAs(serviceL2StatusSchema, object)
-  if ('invalid' in read) return read
-  const view = viewL2Status(read.object)
+  const parsed = parseAs(serviceL2StatusSchema, object)
+  if ('invalid' in parsed) return parsed
+  const view = viewL2Status(parsed.object)
   const speaker = path.slice(STATE.length + 1).split('/')[0]
   return view === undefined || speaker === `speaker-${view.node}`
     ? { view }

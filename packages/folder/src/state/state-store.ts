@@ -12,22 +12,26 @@ import { readFileText, writeAtomically } from '../files.ts'
 import type { Lock } from './lock.ts'
 import { parseStateFile } from './state-files.ts'
 
-/** No name leads out of the state folder. */
+/** Matches the paths that may be written. It excludes `..`, so that no object's name can lead out of the state folder. */
 const STATE_FILE = /^\.clarion(?:\/[a-z0-9](?:[-a-z0-9]|\.(?=[a-z0-9]))*)+\.yaml$/
 
-/** The result for an object: written (if it differs), removed, or left alone with the answer. */
+/** Says what to do with a file: write this object if it differs, remove the file, or leave it alone and return this Outcome. */
 export type Edit = { readonly write: PlainObject } | { readonly remove: true } | Outcome
 
 export interface StoreOptions {
   readonly root: string
   readonly lock: Lock
   readonly serial: Serial
-  /** A file is read, written or gone: the facts follow before the edit sees them and before its outcome is returned. */
+  /**
+   * Called with a file's object, or undefined if there is none, before each edit and after its change. This keeps the facts equal
+   * to the disk.
+   */
   readonly saw: (path: string, object: PlainObject | undefined) => void
+  /** Called after a write, so that the next scan does not take it for somebody else's change. */
   readonly wrote: (path: string, stamp: Stamp) => void
 }
 
-/** The objects of the state folder, changed one at a time and as a whole. */
+/** Edits the state files by read, modify and atomic write. */
 export class StateStore {
   readonly #options: StoreOptions
 
@@ -35,7 +39,7 @@ export class StateStore {
     this.#options = options
   }
 
-  /** Reads the file, passes it to `edit`, and does its result. Edits of one file wait for each other. Never rejects. */
+  /** Reads the file, passes its object to `edit`, and applies the result. Edits of one file wait for each other. Never rejects. */
   edit(path: string, edit: (now: PlainObject | undefined) => Edit): Promise<Outcome> {
     return this.#options.serial.run(path, async () => {
       try {
@@ -46,28 +50,28 @@ export class StateStore {
     })
   }
 
-  async #edit(path: string, edit: (now: PlainObject | undefined) => Edit): Promise<Outcome> {
+  async #edit(path: string, edit: (current: PlainObject | undefined) => Edit): Promise<Outcome> {
     const { root, lock, saw, wrote } = this.#options
     if (!STATE_FILE.test(path)) return refuse('Invalid', `${JSON.stringify(path)} is not the path of an object`)
     if (!(await lock.isHeld()))
       return refuse('Unavailable', 'the lock of the state folder was lost; another process may write there')
-    const full = join(root, path)
-    const now = await readObject(full)
-    if (now === 'unreadable') return refuse('Conflict', `${path} cannot be read: fix or remove it`)
-    saw(path, now)
-    const wanted = edit(now)
+    const fullPath = join(root, path)
+    const current = await readObject(fullPath)
+    if (current === 'unreadable') return refuse('Conflict', `${path} cannot be read: fix or remove it`)
+    saw(path, current)
+    const wanted = edit(current)
     if ('done' in wanted) return wanted
     if ('remove' in wanted) {
-      await rm(full, { force: true })
+      await rm(fullPath, { force: true })
       saw(path, undefined)
       return DONE
     }
-    if (isDeepStrictEqual(now, wanted.write)) return DONE
+    if (isDeepStrictEqual(current, wanted.write)) return DONE
     try {
       wrote(
         path,
-        await writeAtomically(full, stringify(wanted.write, { lineWidth: 0, aliasDuplicateObjects: false }), {
-          create: now === undefined,
+        await writeAtomically(fullPath, stringify(wanted.write, { lineWidth: 0, aliasDuplicateObjects: false }), {
+          create: current === undefined,
         }),
       )
     } catch (error) {
