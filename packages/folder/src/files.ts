@@ -5,7 +5,7 @@ import { isAbsence } from '@clarion/program/error-of'
 import { decodeText } from '@clarion/program/text-of'
 
 /** The largest file that is read. Ten thousand Services take about 3 MB. */
-export const LARGEST = 16 * 2 ** 20
+export const MAX_FILE_BYTES = 16 * 2 ** 20
 
 /**
  * Reads a file's text. Rejects if it is unreadable or too large, or if it changes during the read, because a part may then be
@@ -15,7 +15,7 @@ export async function readFileText(path: string): Promise<string> {
   const file = await open(path)
   try {
     const before = await file.stat({ bigint: true })
-    if (before.size > LARGEST) throw new Error(`larger than ${LARGEST / 2 ** 20} MiB`)
+    if (before.size > MAX_FILE_BYTES) throw new Error(`larger than ${MAX_FILE_BYTES / 2 ** 20} MiB`)
     const text = decodeText(await file.readFile())
     const after = await file.stat({ bigint: true })
     if (stampOf(before).id !== stampOf(after).id) throw new Error('it changed while it was read')

@@ -7,7 +7,7 @@ import type { FolderOptions } from './folder-options.ts'
 import { readingOf } from './read-folder.ts'
 import { counts, isStateFile, isYamlName } from './state/state-files.ts'
 import { Tree } from './tree.ts'
-import { Gathering, MANIFESTS, Watches } from './watches.ts'
+import { Debouncer, MANIFEST_PACE, Watches } from './watches.ts'
 
 /** A periodic scan finds the changes that no watch has reported. */
 const RESCAN_INTERVAL_MS = 30_000
@@ -18,7 +18,7 @@ export async function followFolder(
 ): Promise<FollowedFacts> {
   const { path: root } = options
   const folder = new FolderFacts(root, readingOf(options))
-  const dirtyPaths = new Gathering(systemClock, MANIFESTS, (paths) => {
+  const dirtyPaths = new Debouncer(systemClock, MANIFEST_PACE, (paths) => {
     // Scans are chained, so that they never overlap.
     lastScan = lastScan.then(() => readPaths(paths))
   })
@@ -36,11 +36,11 @@ export async function followFolder(
   })
 
   async function readPaths(paths: Iterable<string>): Promise<void> {
-    const treeChanges = await tree.lookAt(paths)
-    for (const change of await folder.takeManifests(treeChanges)) changed(change)
+    const treeChanges = await tree.scan(paths)
+    for (const change of await folder.updateManifests(treeChanges)) changed(change)
     const stateChanges = treeChanges.filter(({ path, is }) => isStateFile(path) && (is === 'changed' || is === 'gone'))
-    for (const { path } of stateChanges) for (const change of await folder.lookAtState(path)) changed(change)
-    for (const path of folder.unread()) tree.lookAgain(path)
+    for (const { path } of stateChanges) for (const change of await folder.readStateFile(path)) changed(change)
+    for (const path of folder.unread()) tree.markDirty(path)
   }
 
   // The empty path is the root of the tree.

@@ -9,14 +9,14 @@ import { FolderFacts } from './folder-facts.ts'
 import type { FolderLog, FolderOptions } from './folder-options.ts'
 import type { ManifestFilter } from './manifests/read-manifest.ts'
 import { readingOf } from './read-folder.ts'
-import { hasControllerRun, listDormantPeers, readDormantPeers } from './state/dormant-peers.ts'
+import { hasControllerRun, readDormantPeers, writeDormantPeers } from './state/dormant-peers.ts'
 import { EventLog } from './state/event-log.ts'
 import { type Lock, takeLock } from './state/lock.ts'
 import { performInFolder, poolFile } from './state/perform.ts'
-import { counts as countsFor, isStateFile, isYamlName, STATE, serviceFile } from './state/state-files.ts'
+import { counts, isStateFile, isYamlName, STATE, serviceFile } from './state/state-files.ts'
 import { StateStore } from './state/state-store.ts'
 import { Tree, type TreeChange } from './tree.ts'
-import { Gathering, MANIFESTS, STATE_FILES, Watches } from './watches.ts'
+import { Debouncer, MANIFEST_PACE, STATE_FILE_PACE, Watches } from './watches.ts'
 
 const WRITER_NAME = /^(?:controller|speaker-[a-z0-9](?:[-a-z0-9]|\.(?=[a-z0-9]))*)$/
 
@@ -27,7 +27,7 @@ const WRITER_NAME = /^(?:controller|speaker-[a-z0-9](?:[-a-z0-9]|\.(?=[a-z0-9]))
 export async function openFolder(options: FolderOptions): Promise<Cluster> {
   const { path: root, writer, onLog: log = () => {}, clock = systemClock, wallNow = Date.now } = options
   if (!WRITER_NAME.test(writer)) throw new StartRefused(`${JSON.stringify(writer)} is neither controller nor speaker-<node>`)
-  const reading = readingOf(options)
+  const filter = readingOf(options)
   await mustBeDirectory(root)
   const writerDirectory = join(root, STATE, writer)
   const lock = await takeLock(writerDirectory)
@@ -36,8 +36,8 @@ export async function openFolder(options: FolderOptions): Promise<Cluster> {
   try {
     await removeLeftovers(writerDirectory)
     const openEvents = (store: Parameters<typeof EventLog.open>[0]['store']) =>
-      EventLog.open({ root, writer, namespace: reading.namespace, store, hash: reading.hash, wallNow })
-    return await runFolder({ root, writer, reading, lock, clock, openEvents, newUid: randomUUID, wallNow, log })
+      EventLog.open({ root, writer, namespace: filter.namespace, store, hash: filter.hash, wallNow })
+    return await runFolder({ root, writer, filter, lock, clock, openEvents, newUid: randomUUID, wallNow, log })
   } catch (error) {
     await lock.release()
     throw error
@@ -69,7 +69,7 @@ const MAX_OPEN_FILES = 64
 export interface OpenFolderDeps {
   readonly root: string
   readonly writer: string
-  readonly reading: ManifestFilter
+  readonly filter: ManifestFilter
   readonly lock: Lock
   readonly clock: Clock
   readonly openEvents: (store: StateStore) => Promise<EventLog>
@@ -85,7 +85,7 @@ export interface OpenFolderDeps {
 async function runFolder({
   root,
   writer,
-  reading,
+  filter,
   lock,
   clock,
   openEvents,
@@ -93,23 +93,23 @@ async function runFolder({
   wallNow,
   log,
 }: OpenFolderDeps): Promise<Cluster> {
-  const isRelevant = (path: string) => countsFor(path, writer)
-  const folder = new FolderFacts(root, reading)
+  const isRelevant = (path: string) => counts(path, writer)
+  const folder = new FolderFacts(root, filter)
   const changes = new Changes(clock)
   const serial = new Serial()
   const store = new StateStore({
     root,
     lock,
     serial,
-    saw: (path, object) => {
-      if (isRelevant(path)) changes.add(folder.takeState(path, object))
+    onObject: (path, object) => {
+      if (isRelevant(path)) changes.add(folder.updateState(path, object))
     },
-    wrote: (path, stamp) => {
-      if (isRelevant(path)) tree.wrote(path, stamp)
+    onWritten: (path, stamp) => {
+      if (isRelevant(path)) tree.noteOwnWrite(path, stamp)
     },
   })
-  const dirtyManifests = new Gathering(clock, MANIFESTS, (paths) => queueScan(paths))
-  const dirtyStates = new Gathering(clock, STATE_FILES, (paths) => queueScan(paths))
+  const dirtyManifests = new Debouncer(clock, MANIFEST_PACE, (paths) => queueScan(paths))
+  const dirtyStates = new Debouncer(clock, STATE_FILE_PACE, (paths) => queueScan(paths))
   const watches = new Watches(root, (path) => (isStateFile(path) ? dirtyStates : dirtyManifests).add(path), log)
   const tree = new Tree({
     root,
@@ -118,15 +118,15 @@ async function runFolder({
     entered: (path) => watches.enter(path),
     left: (path) => watches.leave(path),
   })
-  if (writer === 'controller' && !hasControllerRun(root)) await listDormantPeers([], store)
+  if (writer === 'controller' && !hasControllerRun(root)) await writeDormantPeers([], store)
   const events = await openEvents(store)
   const writeDeps = {
     facts: folder.facts,
     store,
     events,
     writer,
-    namespace: reading.namespace,
-    hash: reading.hash,
+    namespace: filter.namespace,
+    hash: filter.hash,
     newUid,
     wallNow,
   }
@@ -134,16 +134,16 @@ async function runFolder({
   let cancelRescan = () => {}
 
   async function applyTreeChanges(treeChanges: readonly TreeChange[]): Promise<void> {
-    const changed = await folder.takeManifests(treeChanges)
+    const changed = await folder.updateManifests(treeChanges)
     changes.add(changed)
     const paths = treeChanges
       .filter(({ path, is }) => isStateFile(path) && (is === 'changed' || is === 'gone'))
       .map(({ path }) => path)
     for (let i = 0; i < paths.length && !isClosed; i += MAX_OPEN_FILES) {
       const batch = paths.slice(i, i + MAX_OPEN_FILES)
-      await Promise.all(batch.map((path) => serial.run(path, async () => changes.add(await folder.lookAtState(path)))))
+      await Promise.all(batch.map((path) => serial.run(path, async () => changes.add(await folder.readStateFile(path)))))
     }
-    for (const path of folder.unread()) tree.lookAgain(path)
+    for (const path of folder.unread()) tree.markDirty(path)
     if (writer === 'controller' && !isClosed) await removeOrphans(changed.some(({ kind }) => kind === 'config'))
   }
 
@@ -161,7 +161,7 @@ async function runFolder({
   async function scanAllAndReschedule(): Promise<void> {
     const startedAt = clock.now()
     try {
-      await applyTreeChanges(await tree.lookAtAll())
+      await applyTreeChanges(await tree.scanAll())
     } finally {
       if (!isClosed)
         cancelRescan = clock.after(Math.max(MIN_RESCAN_INTERVAL_MS, RESCAN_PAUSE_FACTOR * (clock.now() - startedAt)), () =>
@@ -178,7 +178,7 @@ async function runFolder({
     lastScan = lastScan.then(async () => {
       if (isClosed) return
       try {
-        await (paths === undefined ? scanAllAndReschedule() : applyTreeChanges(await tree.lookAt(paths)))
+        await (paths === undefined ? scanAllAndReschedule() : applyTreeChanges(await tree.scan(paths)))
       } catch (error) {
         log({ level: 'warn', msg: `${root} could not be looked at`, error: messageOf(error) })
       }

@@ -35,17 +35,17 @@ describe('a tree of files', () => {
       await write(path, 'x')
       await settle(path)
     }
-    expect(await tree.lookAtAll()).toEqual([
+    expect(await tree.scanAll()).toEqual([
       { path: 'a.yaml', is: 'changed' },
       { path: 'd/e/c.yaml', is: 'changed' },
     ])
     expect(steps).toEqual(['+', '+d', '+d/e'])
-    expect(await tree.lookAtAll()).toEqual([])
+    expect(await tree.scanAll()).toEqual([])
     await write('a.yaml', 'xy')
     await settle('a.yaml')
-    expect(await tree.lookAt(['a.yaml', 'b.txt', 'nothing.yaml'])).toEqual([{ path: 'a.yaml', is: 'changed' }])
+    expect(await tree.scan(['a.yaml', 'b.txt', 'nothing.yaml'])).toEqual([{ path: 'a.yaml', is: 'changed' }])
     await rename(join(root, 'd'), join(root, 'skip/d'))
-    expect(await tree.lookAt(['d'])).toEqual([{ path: 'd/e/c.yaml', is: 'gone' }])
+    expect(await tree.scan(['d'])).toEqual([{ path: 'd/e/c.yaml', is: 'gone' }])
     expect(steps.slice(3)).toEqual(['-d', '-d/e'])
   })
 
@@ -54,50 +54,50 @@ describe('a tree of files', () => {
     using _clock = jest.spyOn(Date, 'now').mockReturnValue(now * 1_000)
     await write('a.yaml', 'old')
     await settle('a.yaml', now)
-    await tree.lookAtAll()
+    await tree.scanAll()
     await write('a.yaml', 'new')
     await settle('a.yaml', now)
-    expect(await tree.lookAtAll()).toEqual([{ path: 'a.yaml', is: 'changed' }])
+    expect(await tree.scanAll()).toEqual([{ path: 'a.yaml', is: 'changed' }])
   })
 
   test('does not report this program’s own writes', async () => {
     await write('a.yaml', 'x')
-    tree.wrote('a.yaml', stampOf(await stat(join(root, 'a.yaml'), { bigint: true })))
-    expect(await tree.lookAtAll()).toEqual([])
+    tree.noteOwnWrite('a.yaml', stampOf(await stat(join(root, 'a.yaml'), { bigint: true })))
+    expect(await tree.scanAll()).toEqual([])
   })
 
   test('reports an unreadable file again', async () => {
     await write('a.yaml', 'x')
     await settle('a.yaml')
-    await tree.lookAtAll()
-    tree.lookAgain('a.yaml')
-    expect(await tree.lookAtAll()).toEqual([{ path: 'a.yaml', is: 'changed' }])
-    expect(await tree.lookAtAll()).toEqual([])
+    await tree.scanAll()
+    tree.markDirty('a.yaml')
+    expect(await tree.scanAll()).toEqual([{ path: 'a.yaml', is: 'changed' }])
+    expect(await tree.scanAll()).toEqual([])
   })
 
   test('enters a recreated directory again', async () => {
     await mkdir(join(root, 'd'))
-    await tree.lookAtAll()
+    await tree.scanAll()
     await rename(join(root, 'd'), join(root, 'skip'))
     await mkdir(join(root, 'd'))
     await write('d/a.yaml', 'x')
-    expect(await tree.lookAtAll()).toEqual([{ path: 'd/a.yaml', is: 'changed' }])
+    expect(await tree.scanAll()).toEqual([{ path: 'd/a.yaml', is: 'changed' }])
     expect(steps).toEqual(['+', '+d', '-d', '+d'])
   })
 
   test('a file that becomes a directory, and back', async () => {
     await write('a.yaml', 'x')
-    await tree.lookAtAll()
+    await tree.scanAll()
     await rm(join(root, 'a.yaml'))
     await mkdir(join(root, 'a.yaml'))
     await write('a.yaml/b.yaml', 'x')
-    expect(await tree.lookAtAll()).toEqual([
+    expect(await tree.scanAll()).toEqual([
       { path: 'a.yaml', is: 'gone' },
       { path: 'a.yaml/b.yaml', is: 'changed' },
     ])
     await rm(join(root, 'a.yaml'), { recursive: true })
     await write('a.yaml', 'x')
-    expect(await tree.lookAtAll()).toEqual([
+    expect(await tree.scanAll()).toEqual([
       { path: 'a.yaml/b.yaml', is: 'gone' },
       { path: 'a.yaml', is: 'changed' },
     ])
@@ -109,7 +109,7 @@ describe('a tree of files', () => {
     await symlink('nowhere', join(root, 'lost.yaml'))
     await write('a.yaml', 'x')
     await symlink('a.yaml', join(root, 'link.yaml'))
-    expect(await tree.lookAtAll()).toEqual([
+    expect(await tree.scanAll()).toEqual([
       { path: 'a.yaml', is: 'changed' },
       { path: 'link.yaml', is: 'changed' },
     ])
@@ -118,10 +118,10 @@ describe('a tree of files', () => {
   test('without its root no file counts as gone: the root may come back', async () => {
     await write('a.yaml', 'x')
     await settle('a.yaml')
-    await tree.lookAtAll()
+    await tree.scanAll()
     await rename(root, `${root}-away`)
-    expect(await tree.lookAtAll()).toEqual([{ path: '', is: 'unreadable', message: expect.stringContaining('ENOENT') }])
+    expect(await tree.scanAll()).toEqual([{ path: '', is: 'unreadable', message: expect.stringContaining('ENOENT') }])
     await rename(`${root}-away`, root)
-    expect(await tree.lookAtAll()).toEqual([{ path: '', is: 'readable' }])
+    expect(await tree.scanAll()).toEqual([{ path: '', is: 'readable' }])
   })
 })

@@ -42,19 +42,19 @@ export class Tree {
     this.#options = options
   }
 
-  lookAtAll(): Promise<readonly TreeChange[]> {
-    return this.lookAt([''])
+  scanAll(): Promise<readonly TreeChange[]> {
+    return this.scan([''])
   }
 
   /** Scans these files or directories recursively. */
-  async lookAt(paths: Iterable<string>): Promise<readonly TreeChange[]> {
+  async scan(paths: Iterable<string>): Promise<readonly TreeChange[]> {
     const changes: TreeChange[] = []
     for (const path of paths) await this.#scanPath(path, changes)
     return changes
   }
 
   /** Records this program's own write, so that the next scan does not report it. */
-  wrote(path: string, stamp: Stamp): void {
+  noteOwnWrite(path: string, stamp: Stamp): void {
     this.#files.set(path, { ...stamp, young: false })
     this.#addToParent(path)
   }
@@ -63,7 +63,7 @@ export class Tree {
    * Makes the next scan report the file as changed. An unreadable file needs this, because corrected permissions do not change
    * its stamp.
    */
-  lookAgain(path: string): void {
+  markDirty(path: string): void {
     const stamp = this.#files.get(path)
     if (stamp !== undefined) this.#files.set(path, { ...stamp, young: true })
   }

@@ -11,12 +11,12 @@ export interface Pace {
 }
 
 /** Manifests wait longer, because an editor writes in pieces. A half-written file could be valid YAML that lacks objects. */
-export const MANIFESTS: Pace = { quiet: 50, maxDelay: 500 }
+export const MANIFEST_PACE: Pace = { quiet: 50, maxDelay: 500 }
 /** State files need almost no wait, because they are written atomically. */
-export const STATE_FILES: Pace = { quiet: 5, maxDelay: 50 }
+export const STATE_FILE_PACE: Pace = { quiet: 5, maxDelay: 50 }
 
 /** Collects the paths of file events, and reports them in batches. */
-export class Gathering {
+export class Debouncer {
   readonly #clock: Clock
   readonly #pace: Pace
   readonly #onFlush: (paths: ReadonlySet<string>) => void

@@ -65,7 +65,7 @@ function familiesOfAddresses(texts: readonly string[]): readonly Family[] {
 }
 
 /** Gives the object a uid if it has none. */
-export function identified<T extends { readonly name: string; readonly uid: string }>(object: T, kind: string, hash: Hash): T {
+export function withUid<T extends { readonly name: string; readonly uid: string }>(object: T, kind: string, hash: Hash): T {
   return object.uid === '' ? { ...object, uid: uidOf(`${kind} ${object.name}`, hash) } : object
 }
 

@@ -29,7 +29,7 @@ import {
   readPassword,
   textAt,
 } from '@clarion/kinds'
-import { admitService, type Hash, identified, inStoredForm } from './admit.ts'
+import { admitService, type Hash, inStoredForm, withUid } from './admit.ts'
 
 /** The settings that decide which objects of a manifest are used. */
 export interface ManifestFilter {
@@ -74,7 +74,7 @@ export interface Manifest {
 
 /**
  * Reads a file's text. If it is no YAML, all `earlier` objects stay. If one object is faulty, its earlier form stays. If the faulty object
- * cannot be identified, every earlier object that is missing now stays, because it may be that one.
+ * cannot be withUid, every earlier object that is missing now stays, because it may be that one.
  */
 export function readManifest(text: string, path: string, earlier: Manifest | undefined, filter: ManifestFilter): Manifest {
   return viewManifest(parseYaml(text), path, earlier, filter)
@@ -183,12 +183,12 @@ function readKind(kind: ReadKind, value: Plain, place: Place, filter: ManifestFi
       const result = KINDS[kind].read(value)
       if ('invalid' in result) return reject(kind, result, place)
       // The chosen IPs come from the state file, not from the manifest.
-      const view = { ...identified(result.view, kind, hash), chosen: [] }
+      const view = { ...withUid(result.view, kind, hash), chosen: [] }
       return { ...accept(kind, view, place), dated: result.object.metadata.creationTimestamp !== undefined }
     }
     case 'AddressQuota': {
       const result = KINDS[kind].read(value)
-      return 'invalid' in result ? reject(kind, result, place) : accept(kind, identified(result.view, kind, hash), place)
+      return 'invalid' in result ? reject(kind, result, place) : accept(kind, withUid(result.view, kind, hash), place)
     }
     case 'Node':
       return acceptIfValid(kind, KINDS[kind].read(value), place)

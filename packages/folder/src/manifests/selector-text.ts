@@ -1,8 +1,13 @@
 import { type LabelSelectorRequirement, parseSelector, type Selector, type SelectorFault } from '@clarion/core'
 
-// One requirement: `key in (a,b)`, `key notin (a,b)`, `key=a`, `key==a`, `key!=a`, `!key`, `key`. Commas inside the parentheses belong to it.
-const REQUIREMENT =
-  /^\s*(?:(?<set>[^\s=!(),]+)\s+(?<operator>in|notin)\s*\((?<values>[^()]*)\)|(?<key>[^\s=!(),]+)\s*(?<sign>==?|!=)\s*(?<value>[^\s=!(),]*)|(?<no>!)?\s*(?<alone>[^\s=!(),]+))\s*(?:,|$)/
+/** `key in (a,b)` or `key notin (a,b)` */
+const SET_FORM = /(?<setKey>[^\s=!(),]+)\s+(?<operator>in|notin)\s*\((?<values>[^()]*)\)/
+/** `key=a`, `key==a` or `key!=a` */
+const EQUALITY_FORM = /(?<key>[^\s=!(),]+)\s*(?<sign>==?|!=)\s*(?<value>[^\s=!(),]*)/
+/** `key` or `!key` */
+const EXISTENCE_FORM = /(?<negation>!)?\s*(?<bareKey>[^\s=!(),]+)/
+/** Matches the first requirement of a selector, and the comma after it. */
+const REQUIREMENT = new RegExp(`^\\s*(?:${SET_FORM.source}|${EQUALITY_FORM.source}|${EXISTENCE_FORM.source})\\s*(?:,|$)`)
 
 /** Parses a label selector in the text form of kubectl and of MetalLB's `--ml-labels`. */
 export function parseSelectorText(text: string): Selector | SelectorFault {
@@ -17,12 +22,12 @@ export function parseSelectorText(text: string): Selector | SelectorFault {
 }
 
 function requirementOf(groups: Readonly<Record<string, string | undefined>>): LabelSelectorRequirement {
-  if (groups.set !== undefined) {
+  if (groups.setKey !== undefined) {
     const values = (groups.values ?? '').split(',').map((value) => value.trim())
-    return { key: groups.set, operator: groups.operator === 'in' ? 'In' : 'NotIn', values }
+    return { key: groups.setKey, operator: groups.operator === 'in' ? 'In' : 'NotIn', values }
   }
   if (groups.key !== undefined) {
     return { key: groups.key, operator: groups.sign === '!=' ? 'NotIn' : 'In', values: [groups.value ?? ''] }
   }
-  return { key: groups.alone ?? '', operator: groups.no === undefined ? 'Exists' : 'DoesNotExist' }
+  return { key: groups.bareKey ?? '', operator: groups.negation === undefined ? 'Exists' : 'DoesNotExist' }
 }

@@ -33,5 +33,5 @@ export async function readDormantPeers(root: string): Promise<DormantPeers> {
 }
 
 /** Writes the list, unless one exists already. */
-export const listDormantPeers = (peers: readonly string[], store: Pick<StateStore, 'edit'>): Promise<Outcome> =>
+export const writeDormantPeers = (peers: readonly string[], store: Pick<StateStore, 'edit'>): Promise<Outcome> =>
   store.edit(PEERS_FILE, (current) => (current === undefined ? { write: { peers } } : DONE))

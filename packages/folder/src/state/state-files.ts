@@ -24,7 +24,8 @@ import {
 import * as z from 'zod'
 
 /**
- * The paths of results, beside the manifests: one file per object; each directory belongs to the process that holds its lock.
+ * The directory of the "state files", in which the programs write what they would write to an API server. There is one file per object,
+ * and each subdirectory belongs to the process that holds its lock.
  *
  *     .clarion/controller/lock
  *                         services/<namespace>/<name>.yaml      status, annotation, resourceVersion: instead of the manifest's
@@ -140,19 +141,22 @@ export function parseStateFile(text: string): { readonly object: PlainObject; re
 
 /** Validates the object of a state file and builds its view. A person may have edited or moved the file. */
 export function viewState(path: string, object: PlainObject): StateObject | { readonly invalid: string } {
-  const parsed = path.startsWith(`${SERVICES_DIR}/`)
-    ? serviceStateOf(object)
-    : path.startsWith(`${RESERVATIONS_DIR}/`)
-      ? chosenOf(object)
-      : claimOf(object)
-  if ('invalid' in parsed) return parsed
-  const home =
-    'service' in parsed
-      ? serviceFile(parsed.service.key)
-      : 'claim' in parsed
-        ? claimFile(parsed.claim.address)
-        : reservationFile(parsed.reservation.name)
-  return home === path ? parsed : { invalid: `metadata: this object belongs in ${home}` }
+  const state = viewByDirectory(path, object)
+  if ('invalid' in state) return state
+  const expectedPath = fileOf(state)
+  return expectedPath === path ? state : { invalid: `metadata: this object belongs in ${expectedPath}` }
+}
+
+function viewByDirectory(path: string, object: PlainObject): StateObject | { invalid: string } {
+  if (path.startsWith(`${SERVICES_DIR}/`)) return serviceStateOf(object)
+  if (path.startsWith(`${RESERVATIONS_DIR}/`)) return chosenOf(object)
+  return claimOf(object)
+}
+
+function fileOf(state: StateObject): string {
+  if ('service' in state) return serviceFile(state.service.key)
+  if ('claim' in state) return claimFile(state.claim.address)
+  return reservationFile(state.reservation.name)
 }
 
 function serviceStateOf(value: PlainObject): StateObject | { invalid: string } {

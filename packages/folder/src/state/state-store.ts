@@ -26,9 +26,9 @@ export interface StoreOptions {
    * Called with a file's object, or undefined if there is none, before each edit and after its change. This keeps the facts equal
    * to the disk.
    */
-  readonly saw: (path: string, object: PlainObject | undefined) => void
+  readonly onObject: (path: string, object: PlainObject | undefined) => void
   /** Called after a write, so that the next scan does not take it for somebody else's change. */
-  readonly wrote: (path: string, stamp: Stamp) => void
+  readonly onWritten: (path: string, stamp: Stamp) => void
 }
 
 /** Edits the state files by read, modify and atomic write. */
@@ -51,34 +51,30 @@ export class StateStore {
   }
 
   async #edit(path: string, edit: (current: PlainObject | undefined) => Edit): Promise<Outcome> {
-    const { root, lock, saw, wrote } = this.#options
+    const { root, lock, onObject, onWritten } = this.#options
     if (!STATE_FILE.test(path)) return refuse('Invalid', `${JSON.stringify(path)} is not the path of an object`)
     if (!(await lock.isHeld()))
       return refuse('Unavailable', 'the lock of the state folder was lost; another process may write there')
     const fullPath = join(root, path)
     const current = await readObject(fullPath)
     if (current === 'unreadable') return refuse('Conflict', `${path} cannot be read: fix or remove it`)
-    saw(path, current)
+    onObject(path, current)
     const wanted = edit(current)
     if ('done' in wanted) return wanted
     if ('remove' in wanted) {
       await rm(fullPath, { force: true })
-      saw(path, undefined)
+      onObject(path, undefined)
       return DONE
     }
     if (isDeepStrictEqual(current, wanted.write)) return DONE
     try {
-      wrote(
-        path,
-        await writeAtomically(fullPath, stringify(wanted.write, { lineWidth: 0, aliasDuplicateObjects: false }), {
-          create: current === undefined,
-        }),
-      )
+      const text = stringify(wanted.write, { lineWidth: 0, aliasDuplicateObjects: false })
+      onWritten(path, await writeAtomically(fullPath, text, { create: current === undefined }))
     } catch (error) {
       if (codeOf(error) === 'EEXIST') return refuse('Conflict', `${path} appeared meanwhile`)
       throw error
     }
-    saw(path, wanted.write)
+    onObject(path, wanted.write)
     return DONE
   }
 }
