@@ -7,26 +7,29 @@ import { connectionFault, tlsOptionsFor } from '@clarion/kube'
 import { CommandRefused, VERSION } from '@clarion/program'
 import { printable } from '@clarion/program/printable'
 
-const ANSWER_WITHIN_MS = 30_000
-const LARGEST_ANSWER_MIB = 16
-const LONGEST_DETAIL = 200
-/** These answers to a write are about one record: it is invalid, gone, needed by another object, or changed since it was read. */
-const ABOUT_ONE_RECORD = [400, 404, 409, 412]
-const DENIED = [403, 404]
+const TIMEOUT_MS = 30_000
+const MAX_RESPONSE_MIB = 16
+const MAX_DETAIL_LENGTH = 200
+/**
+ * After a write, these statuses concern only its record: it is invalid, gone, needed by another object, or changed since it was
+ * read.
+ */
+const RECORD_ERROR_STATUSES = [400, 404, 409, 412]
+const DENIED_STATUSES = [403, 404]
 
 export interface NetBoxRequest {
   readonly method: 'GET' | 'POST' | 'PATCH' | 'DELETE'
-  /** It is relative to /api/ipam/, and includes its query. */
+  /** The path below /api/ipam/, including the query. */
   readonly path: string
   readonly body?: PlainObject
   readonly ifMatch?: string
-  /** The pass goes on if the token lacks the right to it. */
+  /** Return a 403 or 404 as `refused`, because the sync can go on without this permission. */
   readonly mayBeDenied?: boolean
 }
 
 export type NetBoxAnswer = { readonly body: unknown } | { readonly refused: string }
 
-/** Rejects with CommandRefused if the pass must end. */
+/** Sends one request. It returns `refused` if the sync can go on after the error, and otherwise rejects with CommandRefused. */
 export type AskNetBox = (request: NetBoxRequest) => Promise<NetBoxAnswer>
 
 export interface HttpRequest {
@@ -38,15 +41,16 @@ export interface HttpRequest {
 
 export type SendHttp = (request: HttpRequest) => Promise<{ readonly status: number; readonly text: string }>
 
-/** `base` ends with a slash. */
+/** Creates a client for the NetBox at `base`, which must end with a slash. */
 export function netBoxClient(base: URL, token: string, send: SendHttp): AskNetBox {
   const authorization = `${token.startsWith('nbt_') ? 'Bearer' : 'Token'} ${token}`
-  // A proxy may quote the request in its answer. The secret of a token nbt_KEY.SECRET is the part behind the dot.
+  // The token is redacted from messages, because a proxy may echo the request. In nbt_KEY.SECRET, only the part after the dot is
+  // secret.
   const secret = token.slice(token.indexOf('.') + 1)
-  const quote = (text: string) => printable(text.replaceAll(secret, '[redacted]'), LONGEST_DETAIL)
+  const redact = (text: string) => printable(text.replaceAll(secret, '[redacted]'), MAX_DETAIL_LENGTH)
   return async ({ method, path, body, ifMatch, mayBeDenied }) => {
     const url = new URL(`api/ipam/${path}`, base)
-    const what = `${method} ${url.origin}${url.pathname}`
+    const requestLine = `${method} ${url.origin}${url.pathname}`
     const headers = {
       authorization,
       accept: 'application/json',
@@ -55,14 +59,14 @@ export function netBoxClient(base: URL, token: string, send: SendHttp): AskNetBo
       ...(ifMatch && { 'if-match': ifMatch }),
     }
     const { status, text } = await send({ method, url, headers, body: body && JSON.stringify(body) }).catch((error: unknown) => {
-      throw new CommandRefused(`${what} failed: ${quote(connectionFault(error))}.`)
+      throw new CommandRefused(`${requestLine} failed: ${redact(connectionFault(error))}.`)
     })
     const json = parseJson(text)
     if (status < 300 && (json !== undefined || method === 'DELETE')) return { body: json }
-    const answer = `${status}: ${quote(describeAnswer(status, json))}`
-    if (method !== 'GET' && json !== undefined && ABOUT_ONE_RECORD.includes(status)) return { refused: answer }
-    if (mayBeDenied && DENIED.includes(status)) return { refused: answer }
-    throw new CommandRefused(`NetBox answered ${what} with ${answer}`)
+    const answer = `${status}: ${redact(describeAnswer(status, json))}`
+    if (method !== 'GET' && json !== undefined && RECORD_ERROR_STATUSES.includes(status)) return { refused: answer }
+    if (mayBeDenied && DENIED_STATUSES.includes(status)) return { refused: answer }
+    throw new CommandRefused(`NetBox answered ${requestLine} with ${answer}`)
   }
 }
 
@@ -86,26 +90,26 @@ function describeAnswer(status: number, json: unknown): string {
     .join(' ')
 }
 
-/** `ca` replaces the public authorities. Node's global agents keep the connection open, and do not delay the exit. */
+/** The real HTTP transport. `ca` replaces the public CAs. Node's global agents keep the connection open without delaying the exit. */
 export const sendOverHttp =
-  (ca: string | undefined, withinMs: number = ANSWER_WITHIN_MS): SendHttp =>
+  (ca: string | undefined, timeoutMs: number = TIMEOUT_MS): SendHttp =>
   async ({ method, url, headers, body }) => {
-    const signal = AbortSignal.timeout(withinMs)
+    const signal = AbortSignal.timeout(timeoutMs)
     const tls = tlsOptionsFor(url, ca === undefined ? {} : { ca })
     const request = (url.protocol === 'https:' ? https : http).request(url, { method, headers, signal, ...tls })
     try {
-      // An error after the head of the answer also ends the loop below.
+      // The empty listener keeps a later error from crashing the program. The loop over the body throws then.
       const [answer]: http.IncomingMessage[] = await once(request.on('error', () => {}).end(body), 'response')
       const pieces: Buffer[] = []
       let bytes = 0
       for await (const piece of answer ?? []) {
         bytes += piece.length
-        if (bytes > LARGEST_ANSWER_MIB * 2 ** 20) throw new Error(`the answer has more than ${LARGEST_ANSWER_MIB} MiB`)
+        if (bytes > MAX_RESPONSE_MIB * 2 ** 20) throw new Error(`the answer has more than ${MAX_RESPONSE_MIB} MiB`)
         pieces.push(piece)
       }
       return { status: answer?.statusCode ?? 0, text: Buffer.concat(pieces).toString() }
     } catch (error) {
-      if (signal.aborted) throw new Error(`no whole answer came within ${withinMs / 1_000} s`)
+      if (signal.aborted) throw new Error(`no whole answer came within ${timeoutMs / 1_000} s`)
       // A name with several addresses fails with one error for each, and has no message of its own.
       throw error instanceof AggregateError ? error.errors[0] : error
     }

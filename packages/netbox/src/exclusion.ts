@@ -1,4 +1,7 @@
-/** Fits the closed and the kept addresses of a pool into one AddressReservation. */
+/**
+ * Fits a pool's lists into the size limits of its "exclusion", the AddressReservation that the sync writes. "Closed" IPs, which
+ * NetBox forbids, go into its spec. "Kept" IPs, which are just not assigned automatically, go into its annotation.
+ */
 import { createHash } from 'node:crypto'
 import { joinSpans, type KeptEntry, type Span, spanSize, spansWithin, spanText } from '@clarion/core'
 import { ipFromInt } from '@clarion/inet'
@@ -13,13 +16,14 @@ const MAX_KEPT_BYTES = 100_000
 export interface Exclusion {
   /** Each entry of spec.addresses, and why NetBox closes it. */
   readonly closed: Readonly<Record<string, string>>
-  /** So many open addresses are excluded only because the reservation is full. */
+  /** How many available IPs are excluded too, because entries had to be merged. */
   readonly lost: bigint
 }
 
 /**
- * `closures` are sorted, and lie in `addresses`. If they are too many, the smallest gaps between them are closed too. A gap with a spare
- * address closes last, and a gap that leaves the pool never does, because another pool may have its addresses.
+ * Turns sorted `closures` within the pool's `addresses` into the entries of the reservation. If there are too many, it merges
+ * those with the smallest gaps, which excludes the gaps too. A gap with one of the `spares` is filled last. A gap that leaves the
+ * pool is never filled, because its IPs may belong to another pool.
  */
 export function fitExclusion(
   pool: string,
@@ -41,29 +45,29 @@ export function fitExclusion(
     throw new CommandRefused(
       `NetBox has unavailable addresses in more than ${MAX_RESERVED_ADDRESSES} separate ranges of the pool ${pool}.`,
     )
-  const filled = gaps.sort((a, b) => Number(a.hasSpare) - Number(b.hasSpare) || Number(a.size - b.size)).slice(0, excess)
-  const joining = new Set(filled.map(({ next }) => next))
+  const filledGaps = gaps.sort((a, b) => Number(a.hasSpare) - Number(b.hasSpare) || Number(a.size - b.size)).slice(0, excess)
+  const joinsPrevious = new Set(filledGaps.map(({ next }) => next))
   const entries: { readonly head: Closure; readonly last: bigint }[] = []
-  for (const next of closures) entries.push({ head: (joining.has(next) && entries.pop()?.head) || next, last: next.last })
+  for (const next of closures) entries.push({ head: (joinsPrevious.has(next) && entries.pop()?.head) || next, last: next.last })
   const closed = entries.map(({ head, last }) => [
     spanText({ ...head, last }),
     last === head.last ? head.why : `one of several records or ranges, the first ${head.why}`,
   ])
-  return { closed: Object.fromEntries(closed), lost: filled.reduce((sum, { size }) => sum + size, 0n) }
+  return { closed: Object.fromEntries(closed), lost: filledGaps.reduce((sum, { size }) => sum + size, 0n) }
 }
 
-/** Lists the closures as few ranges. A gap with an address of `spared` closes last. */
+/** Formats the closures as a bounded list of ranges, merged as in `fitExclusion`. A gap with an IP of `keepOpen` is filled last. */
 export function fitRanges(
   pool: string,
   addresses: readonly Span[],
   closures: readonly Span[],
-  spared: readonly Span[],
+  keepOpen: readonly Span[],
 ): readonly string[] {
   const joined = joinSpans(closures).map((span) => closure(span, ''))
-  return joined.length === 0 ? [] : Object.keys(fitExclusion(pool, addresses, joined, spared).closed)
+  return joined.length === 0 ? [] : Object.keys(fitExclusion(pool, addresses, joined, keepOpen).closed)
 }
 
-/** `kept` is sorted. Those that do not fit lose their Services, and are joined like closed ones. */
+/** Fits the sorted `kept` entries into the annotation. Those beyond MAX_KEPT_BYTES are merged into ranges, without their Services. */
 export function fitKept(
   pool: string,
   addresses: readonly Span[],
@@ -71,22 +75,22 @@ export function fitKept(
   spares: readonly Span[],
 ): Readonly<Record<string, KeptEntry>> {
   const fitted: Record<string, KeptEntry> = {}
-  const others: Closure[] = []
+  const overflow: Closure[] = []
   let bytes = 0
   for (const closure of kept) {
     const entry = { why: closure.why, for: closure.for }
     bytes += Buffer.byteLength(JSON.stringify([spanText(closure), entry]))
-    if (bytes > MAX_KEPT_BYTES) others.push(closure)
+    if (bytes > MAX_KEPT_BYTES) overflow.push(closure)
     else fitted[spanText(closure)] = entry
   }
-  const joined = others.length === 0 ? {} : fitExclusion(pool, addresses, others, spares).closed
+  const joined = overflow.length === 0 ? {} : fitExclusion(pool, addresses, overflow, spares).closed
   for (const range of Object.keys(joined)) fitted[range] = { why: 'among many edited records', for: [] }
   return fitted
 }
 
 /**
- * A reservation needs an entry, and it must exist to record the passes. So it lists an address of the discard prefix 100::/64 (RFC 6666).
- * Each pool has its own, or the reservations would report a conflict with each other.
+ * Returns the entry for an exclusion with nothing to exclude, which must still exist to record the syncs, and cannot be empty. It
+ * is an IP of the discard prefix 100::/64 (RFC 6666). Each pool has its own, or the reservations would conflict with each other.
  */
 function placeholderOf(pool: string): string {
   return ipFromInt((0x100n << 112n) + createHash('sha256').update(pool).digest().readBigUInt64BE(), 'ipv6')

@@ -12,11 +12,13 @@ import { joinSpans, overlaySpans, type Span, spansMeet, spansWithin, subtractSpa
 import { BITS } from '@clarion/inet'
 import { type Block, contains, type IpRecord, type NetBoxFacts } from './read-netbox.ts'
 
+/** A range that the cluster must not use. */
 export interface Closure extends Span {
-  /** It continues "closed by NetBox: ". */
+  /** The reason, worded to follow "closed by NetBox: " in a message. */
   readonly why: string
 }
 
+/** A range that the cluster may use, and the prefix or IP range that allows it. */
 export interface Opening extends Span {
   readonly grant: Block
 }
@@ -33,16 +35,16 @@ export const closure = ({ family, first, last }: Span, why: string): Closure => 
 
 function joinByVrf(grants: readonly Block[]): ReadonlyMap<number | null, readonly Span[]> {
   const byVrf = Map.groupBy(grants, ({ vrf }) => vrf)
-  return new Map(Array.from(byVrf, ([vrf, own]) => [vrf, joinSpans(own)]))
+  return new Map(Array.from(byVrf, ([vrf, vrfGrants]) => [vrf, joinSpans(vrfGrants)]))
 }
 
-/** A record in another VRF is about another network. */
+/** Keeps the records that lie in a grant of their own VRF. The same IP in another VRF belongs to another network. */
 export function recordsInGrants({ grants }: NetBoxFacts, records: readonly IpRecord[]): readonly IpRecord[] {
   const byVrf = joinByVrf(grants)
   return records.filter((record) => spansWithin(byVrf.get(record.vrf) ?? [], record).length > 0)
 }
 
-/** Returns sorted areas that contain every address once. */
+/** Divides the whole address space into sorted open and closed areas. `foreign` are the records that close their IPs. */
 export function mapAreas(netbox: NetBoxFacts, foreign: readonly IpRecord[]): readonly Area[] {
   const { tag, grants, others } = netbox
   const byVrf = joinByVrf(grants)
@@ -52,14 +54,15 @@ export function mapAreas(netbox: NetBoxFacts, foreign: readonly IpRecord[]): rea
       .flat()
       .flatMap((other) => spansWithin(spans, other)),
   )
-  const recorded = recordsInGrants(netbox, foreign)
+  const foreignInGrants = recordsInGrants(netbox, foreign)
   const blocks = [...others, ...grants.filter(({ kind }) => kind === 'prefix')]
   const cutsOf = (grant: Block) => blocks.filter((block) => isCutOutOf(grant, block))
   const openingsOf = (kind: Block['kind']) =>
     grants.flatMap((grant) => (grant.kind === kind ? subtractSpans([{ ...usablePartOf(grant), grant }], cutsOf(grant)) : []))
   const cuts = others.filter((block) => grants.some((grant) => isCutOutOf(grant, block)))
+  // Where these layers overlap, the earlier one wins.
   return overlaySpans<Area>(
-    recorded.map((record) => closure(record, `recorded for ${record.name}`)),
+    foreignInGrants.map((record) => closure(record, `recorded for ${record.name}`)),
     inTwoVrfs.map((span) => closure(span, 'tagged in two VRFs')),
     openingsOf('IP range'),
     openingsOf('prefix'),
@@ -69,7 +72,10 @@ export function mapAreas(netbox: NetBoxFacts, foreign: readonly IpRecord[]): rea
   )
 }
 
-/** A range or a child prefix decides about its own addresses. A prefix around the grant does not. */
+/**
+ * Whether `other` takes its IPs out of the grant. An overlapping IP range or a child prefix does, but not a prefix around the
+ * grant.
+ */
 function isCutOutOf(grant: Block, other: Block): boolean {
   if (other.vrf !== grant.vrf || spansMeet(grant, other) === undefined) return false
   return other.kind === 'IP range' || !contains(other, grant)

@@ -44,10 +44,11 @@ import type { AskNetBox, NetBoxRequest } from './client.ts'
 import { type Conflict, type PassFacts, type PassPlan, type PoolChanges, planPass, type RecordChange } from './plan-pass.ts'
 import { readNetBox } from './read-netbox.ts'
 
-const WRITE_FOR_MS = 40_000
+/** A pass stops writing records this long after its start, and leaves the rest to the next one. */
+const WRITE_BUDGET_MS = 40_000
 const MAX_RECORDED_CONFLICTS = 20
 
-/** Its writes reject with CommandRefused. */
+/** The cluster's side of a pass. Its methods reject with CommandRefused if a write fails. */
 export interface PassCluster {
   readonly id: string
   readonly namespace: string
@@ -59,10 +60,12 @@ export interface PassCluster {
 }
 
 export interface PassOptions {
-  /** An empty list stands for all pools with a tag. */
+  /** The names of the pools to sync. An empty list means all pools with a NetBox tag. */
   readonly pools: readonly string[]
   readonly dryRun: boolean
+  /** Append the tagged ranges that no pool has to the pool with that tag. */
   readonly grow: boolean
+  /** The ID of a former cluster whose records this one takes over. */
   readonly adopt?: string | undefined
   readonly now: () => number
 }
@@ -70,12 +73,12 @@ export interface PassOptions {
 export interface ChangeRow {
   readonly action: 'close' | 'keep' | 'open' | 'grow' | RecordChange['do']
   readonly addresses: string
-  /** The status of a record. It is null for a change in the cluster. */
+  /** The status of the NetBox record, or null for a change in the cluster. */
   readonly status: string | null
   readonly detail: string
 }
 
-/** `-o json` prints it. */
+/** The result of a pass. Its fields are public, because `-o json` prints it. */
 export interface PassResult {
   readonly clusterId: string
   readonly dryRun: boolean
@@ -95,17 +98,17 @@ interface Pass {
   readonly stored: Map<string, { readonly addresses: readonly string[]; readonly report: NetBoxReport }>
 }
 
-/** The failure of one tag leaves the pools of other tags alone. */
+/** Syncs the pools, tag by tag. If one tag fails, that is noted in the result, and the other tags are still synced. */
 export async function runPass(cluster: PassCluster, ask: AskNetBox, options: PassOptions): Promise<PassResult> {
   const { facts, lbClass } = cluster
-  const read = readConfig(facts.config)
-  if ('faults' in read)
+  const parsed = readConfig(facts.config)
+  if ('faults' in parsed)
     throw new CommandRefused(
-      `The pools have faults, so nothing is changed: ${read.faults[0]?.message}. Correct the pool, and sync again.`,
+      `The pools have faults, so nothing is changed: ${parsed.faults[0]?.message}. Correct the pool, and sync again.`,
     )
   const isOurs = ({ netbox }: ReservationView) => netbox?.pool.startsWith(`${cluster.namespace}/`) === true
   const reservations = new Map([...facts.reservations].filter(([, reservation]) => !isOurs(reservation)))
-  const plan = planAddresses(rebuildAddressIndex({ ...indexedFacts(facts), reservations, config: read.config, lbClass }))
+  const plan = planAddresses(rebuildAddressIndex({ ...indexedFacts(facts), reservations, config: parsed.config, lbClass }))
   const result: PassResult = {
     clusterId: cluster.id,
     dryRun: options.dryRun,
@@ -114,15 +117,15 @@ export async function runPass(cluster: PassCluster, ask: AskNetBox, options: Pas
     notes: [],
     failures: [],
   }
-  const pass: Pass = { cluster, ask, options, result, writesUntil: options.now() + WRITE_FOR_MS, stored: new Map() }
+  const pass: Pass = { cluster, ask, options, result, writesUntil: options.now() + WRITE_BUDGET_MS, stored: new Map() }
   const clusterIds: PassFacts['clusterIds'] = options.adopt === undefined ? [cluster.id] : [cluster.id, options.adopt]
-  const chosen = choosePools(plan.pools, reservations, pass)
+  const chosenPools = choosePools(plan.pools, reservations, pass)
   const keptBefore = new Map(
     [...facts.reservations.values()].filter(isOurs).flatMap(({ netbox }) => Object.entries(netbox?.kept ?? {})),
   )
-  for (const [tag, pools] of Map.groupBy(chosen, ({ view }) => view.netbox?.tag ?? '')) {
+  for (const [tag, pools] of Map.groupBy(chosenPools, ({ view }) => view.netbox?.tag ?? '')) {
     try {
-      await followTag(tag, { plan, pools, clusterIds, keptBefore, mayGrow: options.grow }, pass)
+      await syncTag(tag, { plan, pools, clusterIds, keptBefore, mayGrow: options.grow }, pass)
     } catch (error) {
       if (!(error instanceof CommandRefused)) throw error
       result.failures.push(error.message)
@@ -132,10 +135,17 @@ export async function runPass(cluster: PassCluster, ask: AskNetBox, options: Pas
   return result
 }
 
-/** Each pool that cannot take part is a failure of its own. `others` are the reservations that no pass of ours wrote. */
-function choosePools(all: readonly PoolPlan[], others: ClusterFacts['reservations'], pass: Pass): readonly PoolPlan[] {
+/**
+ * Returns the pools to sync, and loads their exclusions into `pass.stored`. Each pool that cannot be synced adds a failure to the
+ * result. `otherReservations` are those that no pass of this installation wrote.
+ */
+function choosePools(
+  allPools: readonly PoolPlan[],
+  otherReservations: ClusterFacts['reservations'],
+  pass: Pass,
+): readonly PoolPlan[] {
   const { cluster, options, result, stored } = pass
-  const known = all.map(({ view }) => view.name)
+  const poolNames = allPools.map(({ view }) => view.name)
   const annotated = cluster.facts.config.pools.filter(({ annotations }) => annotations?.[NETBOX_TAG] !== undefined)
   const names = new Set(options.pools.length > 0 ? options.pools : annotated.map(({ name }) => name))
   if (names.size === 0)
@@ -147,14 +157,15 @@ function choosePools(all: readonly PoolPlan[], others: ClusterFacts['reservation
     return []
   }
   return [...names].flatMap((name) => {
-    const pool = all.find(({ view }) => view.name === name)
+    const pool = allPools.find(({ view }) => view.name === name)
     const exclusion = exclusionNameOf(name)
-    if (pool === undefined) return refuse(`There is no IPAddressPool ${JSON.stringify(name)}${didYouMean(name, known) || '.'}`)
+    if (pool === undefined)
+      return refuse(`There is no IPAddressPool ${JSON.stringify(name)}${didYouMean(name, poolNames) || '.'}`)
     if (pool.view.netbox === undefined)
       return refuse(
         `The pool ${name} lacks the annotation ${NETBOX_TAG}, or \`clarion doctor\` shows a fault in its annotations.`,
       )
-    if (others.has(exclusion))
+    if (otherReservations.has(exclusion))
       return refuse(
         `The sync of the pool ${name} needs the name of the AddressReservation ${exclusion}, which somebody else wrote. Rename or delete that reservation.`,
       )
@@ -164,24 +175,25 @@ function choosePools(all: readonly PoolPlan[], others: ClusterFacts['reservation
   })
 }
 
-async function followTag(tag: string, facts: Omit<PassFacts, 'netbox' | 'now'>, pass: Pass): Promise<void> {
+async function syncTag(tag: string, facts: Omit<PassFacts, 'netbox' | 'now'>, pass: Pass): Promise<void> {
   const { cluster, ask, options, result } = pass
   const readAndPlan = async () => planPass({ ...facts, netbox: await readNetBox(ask, tag), now: options.now() })
-  const { pools: first, changes, lacking, otherClusters } = await readAndPlan()
-  for (const pool of first) await exclude(pool, pass)
-  const refused = await writeBack(changes, tag, pass)
-  // New spares open only after a second look, because another cluster may have recorded the same addresses.
+  const { pools: firstPlans, changes, lacking, otherClusters } = await readAndPlan()
+  for (const pool of firstPlans) await updateExclusion(pool, pass)
+  const refused = await writeRecords(changes, tag, pass)
+  // Spares are free IPs that we record in advance. New ones open only after a second read, because another cluster may have
+  // recorded them too.
   const mustReadAgain = !options.dryRun && changes.some((change) => change.do === 'create' && facts.pools.some(hasSpares))
-  const pools = mustReadAgain ? (await readAndPlan()).pools : first
+  const pools = mustReadAgain ? (await readAndPlan()).pools : firstPlans
   for (const poolPlan of pools) {
     const { pool, growth, lost } = poolPlan
-    if (mustReadAgain) await exclude(poolPlan, pass)
+    if (mustReadAgain) await updateExclusion(poolPlan, pass)
     if (growth.length > 0 && !options.dryRun) await cluster.growPool(pool.view, growth)
     for (const span of growth) result.changes.push(rowOfPool('grow', span, `pool ${pool.view.name}`))
     if (lost > 0n)
       result.notes.push(`The exclusion of the pool ${pool.view.name} is full, so it also excludes ${lost} available addresses.`)
-    const elsewhere = joinSpans(pools.flatMap((other) => (other === poolPlan ? [] : other.pool.ranges)))
-    const refusedHere = refused.filter(({ address }) => spansWithin(elsewhere, spanOf(address)).length === 0)
+    const otherPoolRanges = joinSpans(pools.flatMap((other) => (other === poolPlan ? [] : other.pool.ranges)))
+    const refusedHere = refused.filter(({ address }) => spansWithin(otherPoolRanges, spanOf(address)).length === 0)
     if (!options.dryRun) await recordSuccess(pool.view.name, [...poolPlan.conflicts, ...refusedHere], otherClusters, pass)
   }
   result.conflicts.push(...pools.flatMap(({ conflicts }) => conflicts), ...refused)
@@ -203,25 +215,34 @@ const rowOfPool = (action: ChangeRow['action'], span: Span, detail: string): Cha
   detail,
 })
 
-/** The report keeps the result of the last pass until this one has ended. */
-async function exclude({ pool, growth, closed, kept, lists }: PoolChanges, pass: Pass): Promise<void> {
+/**
+ * Writes a pool's closed and kept IPs, and adds the differences to the result. The last pass's time and conflicts stay in the
+ * report for now.
+ */
+async function updateExclusion({ pool, growth, closed, kept, lists }: PoolChanges, pass: Pass): Promise<void> {
   const { name } = pool.view
   const { addresses: before = [], report } = pass.stored.get(name) ?? {}
   const addresses = Object.keys(closed)
-  const blank = { pool: `${pass.cluster.namespace}/${name}`, conflictCount: 0, conflicts: [] }
-  if (!pass.options.dryRun) await store(name, addresses, { ...(report ?? blank), closed, kept, ...lists }, pass)
-  const own = [...pool.ranges, ...growth]
-  const changesOf = (from: readonly Span[], to: readonly string[]) =>
-    subtractSpans(from, [...parseSpans(to), ...subtractSpans(from, own)])
+  const emptyReport = { pool: `${pass.cluster.namespace}/${name}`, conflictCount: 0, conflicts: [] }
+  if (!pass.options.dryRun) await storeIfChanged(name, addresses, { ...(report ?? emptyReport), closed, kept, ...lists }, pass)
+  const poolRanges = [...pool.ranges, ...growth]
+  const subtractWithinPool = (from: readonly Span[], to: readonly string[]) =>
+    subtractSpans(from, [...parseSpans(to), ...subtractSpans(from, poolRanges)])
   for (const [entry, why] of Object.entries(closed))
-    for (const span of changesOf(parseSpans([entry]), before)) pass.result.changes.push(rowOfPool('close', span, why))
+    for (const span of subtractWithinPool(parseSpans([entry]), before)) pass.result.changes.push(rowOfPool('close', span, why))
   for (const [entry, { why }] of Object.entries(kept))
     if (report?.kept?.[entry] === undefined)
       pass.result.changes.push({ action: 'keep', addresses: entry, status: null, detail: why })
-  for (const span of changesOf(parseSpans(before), addresses)) pass.result.changes.push(rowOfPool('open', span, `pool ${name}`))
+  for (const span of subtractWithinPool(parseSpans(before), addresses))
+    pass.result.changes.push(rowOfPool('open', span, `pool ${name}`))
 }
 
-async function store(pool: string, addresses: readonly string[], report: NetBoxReport, { cluster, stored }: Pass): Promise<void> {
+async function storeIfChanged(
+  pool: string,
+  addresses: readonly string[],
+  report: NetBoxReport,
+  { cluster, stored }: Pass,
+): Promise<void> {
   const before = stored.get(pool)
   if (before?.addresses.join() === addresses.join() && netBoxReportText(before.report) === netBoxReportText(report)) return
   await cluster.writeExclusion(exclusionNameOf(pool), addresses, report)
@@ -230,8 +251,8 @@ async function store(pool: string, addresses: readonly string[], report: NetBoxR
 
 async function recordSuccess(
   pool: string,
-  all: readonly Conflict[],
-  others: PassPlan['otherClusters'],
+  allConflicts: readonly Conflict[],
+  heldByCluster: PassPlan['otherClusters'],
   pass: Pass,
 ): Promise<void> {
   const before = pass.stored.get(pool)
@@ -239,27 +260,31 @@ async function recordSuccess(
   const now = pass.options.now()
   const { lastPass = 0, failure } = before.report
   const isRecent = failure === undefined && Math.abs(now - lastPass) < NETBOX_REFRESH_MS
-  const conflicts = all.slice(0, MAX_RECORDED_CONFLICTS).map(({ message }) => message)
-  const outcome = { lastPass: isRecent ? lastPass : now, failure: undefined, conflictCount: all.length, conflicts }
-  const otherClusters = Object.fromEntries(Array.from(others, ([id, held]) => [id, held.length]))
-  await store(pool, before.addresses, { ...before.report, ...outcome, otherClusters }, pass)
+  const conflicts = allConflicts.slice(0, MAX_RECORDED_CONFLICTS).map(({ message }) => message)
+  const outcome = { lastPass: isRecent ? lastPass : now, failure: undefined, conflictCount: allConflicts.length, conflicts }
+  const otherClusters = Object.fromEntries(Array.from(heldByCluster, ([id, held]) => [id, held.length]))
+  await storeIfChanged(pool, before.addresses, { ...before.report, ...outcome, otherClusters }, pass)
 }
 
-/** The addresses stay as they are. If the cluster refuses this write too, the pass becomes overdue. */
+/**
+ * Notes the failure on each exclusion, and leaves its IPs alone. If this write fails too, the ageing `lastPass` still shows the
+ * problem.
+ */
 async function recordFailure(pools: readonly PoolPlan[], failure: string, pass: Pass): Promise<void> {
   for (const { view } of pools) {
     const before = pass.stored.get(view.name)
-    if (before !== undefined) await store(view.name, before.addresses, { ...before.report, failure }, pass).catch(() => {})
+    if (before !== undefined)
+      await storeIfChanged(view.name, before.addresses, { ...before.report, failure }, pass).catch(() => {})
   }
 }
 
-/** Returns the changes that NetBox refused. The next pass reads their records again. */
-async function writeBack(changes: readonly RecordChange[], tag: string, pass: Pass): Promise<readonly Conflict[]> {
+/** Applies the changes to NetBox, and returns those that it has refused. The next pass plans them again. */
+async function writeRecords(changes: readonly RecordChange[], tag: string, pass: Pass): Promise<readonly Conflict[]> {
   const { ask, options, result, writesUntil } = pass
   const refused: Conflict[] = []
   for (const [i, change] of changes.entries()) {
     const { do: action, ip, status, description } = change
-    // Each pass writes something, also if its reads took all the time.
+    // The first change is always written, so that a pass makes progress even if its reads have used up the time.
     if (i > 0 && !options.dryRun && options.now() > writesUntil) {
       result.notes.push(`${changes.length - i} more records with the tag ${tag} wait for the next sync.`)
       break
@@ -272,7 +297,10 @@ async function writeBack(changes: readonly RecordChange[], tag: string, pass: Pa
   return refused
 }
 
-/** A record gets no role, because NetBox accepts duplicates among records with the role vip. */
+/**
+ * Builds the request for a change. A new record gets no role, because NetBox would accept duplicates among records with the role
+ * vip.
+ */
 function requestFor(change: RecordChange, tag: string): NetBoxRequest {
   const { ip, status, description } = change
   if (change.do === 'create') {

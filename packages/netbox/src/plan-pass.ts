@@ -1,4 +1,10 @@
-/** Computes from NetBox's records and the cluster's address plan what one pass changes. It reads and writes nothing. */
+/**
+ * Computes what one sync ("pass") changes, from NetBox's records and the cluster's address plan. It does no I/O.
+ *
+ * A "grant" is a prefix or IP range with the cluster's tag, and an IP is "closed" if NetBox forbids it (openings.ts). A "spare"
+ * is a free IP that is recorded for this cluster in advance, in a range that several clusters share. A "stretch" is a run of IPs
+ * with the same state in the address plan.
+ */
 import {
   type AddressPlan,
   addressesOfStretch,
@@ -30,8 +36,10 @@ import {
   type Use,
 } from './records.ts'
 
+/** The record of a released IP is deleted after this time. */
 const KEEP_RELEASED_MS = 24 * 3_600_000
-const LARGEST_RECORDED_RESERVATION = 256n
+/** A reservation with more IPs than this gets no records for its unused ones. */
+const MAX_RECORDED_RESERVATION_SIZE = 256n
 const MAX_OTHER_CLUSTERS = 20
 
 export interface PassFacts {
@@ -42,7 +50,10 @@ export interface PassFacts {
   readonly pools: readonly PoolPlan[]
   /** The cluster's own id, and perhaps that of the cluster which it replaces. */
   readonly clusterIds: readonly [string, ...string[]]
-  /** The kept addresses of the last pass, in all pools. Only they tell which Service had a released address. */
+  /**
+   * The `kept` entries of the last pass, from all pools. They remember which Service had a released IP, which its record no
+   * longer says.
+   */
   readonly keptBefore: ReadonlyMap<string, KeptEntry>
   readonly mayGrow: boolean
   readonly now: number
@@ -66,13 +77,14 @@ export interface PoolChanges extends Exclusion {
   /** These addresses are appended to the pool. */
   readonly growth: readonly Span[]
   readonly kept: Readonly<Record<string, KeptEntry>>
+  /** The further fields of the exclusion's report. */
   readonly lists: Pick<NetBoxReport, 'foreign' | 'blocked' | 'seen' | 'refills'>
   readonly conflicts: readonly Conflict[]
 }
 
 export interface PassPlan {
   readonly pools: readonly PoolChanges[]
-  /** The urgent ones come first. */
+  /** The changes to NetBox's records, with the most urgent first. */
   readonly changes: readonly RecordChange[]
   /** Tagged addresses that no pool has or gets. */
   readonly lacking: readonly Span[]
@@ -80,38 +92,39 @@ export interface PassPlan {
   readonly otherClusters: ReadonlyMap<string, readonly Ip[]>
 }
 
-/** NetBox as this cluster sees it. */
+/** NetBox's ranges and records, classified from this cluster's point of view. */
 interface Ledger {
   readonly areas: readonly Area[]
-  /** Returns undefined for a closed address. */
+  /** Returns the grant that opens an IP, or undefined if the IP is closed. */
   grantOf(ip: Ip): Block | undefined
-  /** One record for each address. Its duplicates, and records in another VRF than that of its grant, are released. */
+  /** Our oldest record of each IP, in the VRF of its grant. The further ones in `allOurs` get released. */
   readonly ours: ReadonlyMap<Ip, IpRecord>
   readonly allOurs: readonly IpRecord[]
-  /** These open addresses have a record that is not ours. */
+  /** The IPs that a person or a former cluster has recorded for us. They need no record of ours. */
   readonly given: ReadonlySet<Ip>
   /** These addresses are not assigned automatically, because their records carry the data of a person or of a former cluster. */
   readonly kept: ReadonlyMap<Ip, Span & KeptEntry>
+  /** The records of other clusters whose IPs this cluster has taken over. */
   readonly former: readonly IpRecord[]
-  /** These addresses would be closed without any record. They are sorted. */
+  /** The sorted ranges that prefixes and IP ranges close, regardless of records. */
   readonly blocked: readonly Span[]
-  /** The records of other machines close these addresses. They are sorted. */
+  /** The sorted ranges that the records of other machines close. */
   readonly ofMachines: readonly Span[]
-  /** The records of this cluster and of its former self. */
+  /** The records with our tag that belong to no interface, whichever cluster wrote them. */
   readonly tagged: readonly IpRecord[]
 }
 
 export function planPass(facts: PassFacts): PassPlan {
   const { netbox, plan, pools, mayGrow } = facts
-  const ledger = openLedger(facts)
+  const ledger = buildLedger(facts)
   // All pools count, so that a pass for one pool does not release the records of another.
-  const withTag = plan.pools.filter(({ view }) => view.netbox?.tag === netbox.tag)
-  const uses = new Map([...listUses(plan), ...withTag.flatMap((pool) => chooseSpares(pool, ledger, facts))])
-  const tagged = joinSpans(netbox.grants.map(usablePartOf))
+  const poolsWithTag = plan.pools.filter(({ view }) => view.netbox?.tag === netbox.tag)
+  const uses = new Map([...listUses(plan), ...poolsWithTag.flatMap((pool) => chooseSpares(pool, ledger, facts))])
+  const taggedRanges = joinSpans(netbox.grants.map(usablePartOf))
   const inPools = plan.pools.flatMap(({ ranges }) => ranges)
-  const lacking = subtractSpans(tagged, inPools)
+  const lacking = subtractSpans(taggedRanges, inPools)
   // If several pools have the tag, nothing says which of them a new range is for.
-  const isGrowing = mayGrow && withTag.length === 1
+  const isGrowing = mayGrow && poolsWithTag.length === 1
   return {
     pools: pools.map((pool) => planPool(pool, isGrowing ? lacking : [], uses, ledger)),
     changes: listChanges(uses, ledger, facts),
@@ -120,14 +133,19 @@ export function planPass(facts: PassFacts): PassPlan {
   }
 }
 
-function openLedger({ netbox, plan, clusterIds, keptBefore }: PassFacts): Ledger {
-  const held = new Map([...plan.outside, ...plan.pools.flatMap(stretchesOf)].map((stretch) => [stretch.holding?.ip, stretch]))
-  const byOwner = Object.groupBy(netbox.records, (record) => ownershipOf(record, netbox.tag, clusterIds, held.get(record.ip)))
+function buildLedger({ netbox, plan, clusterIds, keptBefore }: PassFacts): Ledger {
+  const stretchByIp = new Map(
+    [...plan.outside, ...plan.pools.flatMap(stretchesOf)].map((stretch) => [stretch.holding?.ip, stretch]),
+  )
+  const byOwner = Object.groupBy(netbox.records, (record) =>
+    ownershipOf(record, netbox.tag, clusterIds, stretchByIp.get(record.ip)),
+  )
   const { ours = [], given = [], former = [], foreign = [] } = byOwner
   const areas = mapAreas(netbox, foreign)
   const grantOf = (ip: Ip) => spansWithin(areas, spanOf(ip)).find((area) => 'grant' in area)?.grant
   const isInItsVrf = (record: IpRecord) => (grantOf(record.ip) ?? record).vrf === record.vrf
   const isOfMachine = (record: IpRecord) => isOfAnotherMachine(record, netbox.tag)
+  // In a Map the last entry wins, so this order keeps the oldest of several records for one IP.
   const oldestLast = ours.filter(isInItsVrf).toReversed()
   // An address is kept while it is in use too, or the next Service could take it between its release and the next pass.
   const kept = [...former, ...given, ...ours.filter(hasPersonsData)].filter(isInItsVrf)
@@ -137,7 +155,7 @@ function openLedger({ netbox, plan, clusterIds, keptBefore }: PassFacts): Ledger
     ours: new Map(oldestLast.map((record) => [record.ip, record])),
     allOurs: ours,
     given: new Set([...given, ...former].filter(isInItsVrf).map(({ ip }) => ip)),
-    kept: new Map(kept.map((record) => [record.ip, keepAddress(record, held.get(record.ip), keptBefore.get(record.ip))])),
+    kept: new Map(kept.map((record) => [record.ip, keepAddress(record, stretchByIp.get(record.ip), keptBefore.get(record.ip))])),
     former,
     blocked: mapAreas(netbox, []).filter((area) => 'why' in area),
     ofMachines: joinSpans(recordsInGrants(netbox, foreign.filter(isOfMachine))),
@@ -145,12 +163,15 @@ function openLedger({ netbox, plan, clusterIds, keptBefore }: PassFacts): Ledger
   }
 }
 
-/** An address stays with its last Services, until a person describes it again: it may be a printer's then. */
+/**
+ * Builds the `kept` entry of a record. The IP stays kept for its last Services, unless a person writes a new description, which
+ * may mean that it now belongs to something else, such as a printer.
+ */
 function keepAddress(record: IpRecord, held: Stretch | undefined, before: KeptEntry | undefined): Span & KeptEntry {
   const { clusterId, services } = readWriting(record)
   const why = clusterId === undefined ? `recorded for ${record.name}` : `kept for the data of record ${record.id}`
-  const last = before?.why === why ? before.for : services
-  return { ...spanOf(record.ip), why, for: held?.services ?? last }
+  const lastServices = before?.why === why ? before.for : services
+  return { ...spanOf(record.ip), why, for: held?.services ?? lastServices }
 }
 
 function findOtherClusters({ former, tagged }: Ledger, { clusterIds }: PassFacts): PassPlan['otherClusters'] {
@@ -162,6 +183,7 @@ function findOtherClusters({ former, tagged }: Ledger, { clusterIds }: PassFacts
 
 const stretchesOf = ({ ranges }: PoolPlan): readonly Stretch[] => ranges.flatMap(({ stretches }) => stretches)
 
+/** Yields each IP that should have a record, apart from spares, with that record's status and text. */
 function* listUses({ pools, outside }: AddressPlan): Generator<readonly [Ip, Use]> {
   for (const stretch of outside)
     yield [ipFromInt(stretch.first, stretch.family), { status: 'active', text: stretch.services.join(', ') }]
@@ -181,7 +203,7 @@ function useOf({ state, services, reservation, holding }: Stretch): Use | undefi
     return { status: 'reserved', text: ['cool-down', ...services.slice(0, 1)].join(' for ') }
   if (state !== 'reserved' || reservation === undefined) return undefined
   const size = reservation.entries.reduce((sum, { span }) => sum + spanSize(span), 0n)
-  return size > LARGEST_RECORDED_RESERVATION ? undefined : { status: 'reserved', text: `reservation ${reservation.name}` }
+  return size > MAX_RECORDED_RESERVATION_SIZE ? undefined : { status: 'reserved', text: `reservation ${reservation.name}` }
 }
 
 /** The free addresses of a pool that can become spares. */
@@ -190,14 +212,17 @@ function findRecordable(pool: PoolPlan, areas: readonly Area[]): readonly Span[]
   return free.flatMap((stretch) => spansWithin(areas, stretch)).filter((area) => 'grant' in area && !area.grant.isPopulated)
 }
 
-/** For each family: the present spares, then released records, then the lowest addresses without a record. */
+/**
+ * Chooses a pool's spares for each family. It prefers the current spares, then our released records, then the lowest IPs without
+ * a record.
+ */
 function chooseSpares(pool: PoolPlan, { areas, ours, kept }: Ledger, { clusterIds }: PassFacts): readonly (readonly [Ip, Use])[] {
   const count = pool.view.netbox?.spares ?? 0
   if (count === 0) return []
   const open = findRecordable(pool, areas)
   const isSpare = ({ description }: IpRecord) => description === describeUse(clusterIds[0], SPARE)
-  return [...Map.groupBy(open, ({ family }) => family).values()].flatMap((some) => {
-    const spans = joinSpans(some)
+  return [...Map.groupBy(open, ({ family }) => family).values()].flatMap((spansOfFamily) => {
+    const spans = joinSpans(spansOfFamily)
     const recorded = [...ours.values()].filter((record) => !kept.has(record.ip) && spansWithin(spans, record).length > 0)
     const reused = recorded.sort((a, b) => Number(isSpare(b)) - Number(isSpare(a)) || a.id - b.id).slice(0, count)
     const unrecorded = spans
@@ -263,16 +288,19 @@ function listChanges(uses: ReadonlyMap<Ip, Use>, ledger: Ledger, { clusterIds, n
     const written = readWriting(record)
     const use = written.isEdited ? written : (ours.get(record.ip) === record && uses.get(record.ip)) || RELEASED
     const wanted = { record, ...describe(record.ip, use) }
-    // A scanner would set its status again after each repair, so that stays until the use changes.
+    // The status `deprecated` is tolerated until the use changes, because a ping scanner would set it again after each repair.
     const hasStatus = record.status === wanted.status || record.status === RELEASED.status
     if (!hasStatus || record.description !== wanted.description) return [{ do: 'update', ...wanted }]
     const isExpired = use === RELEASED && now - Date.parse(record.lastUpdated ?? '') > KEEP_RELEASED_MS
     return isExpired && !record.isExtended ? [{ do: 'delete', ...wanted }] : []
   })
-  return [...created, ...changed].sort((a, b) => rankOf(a) - rankOf(b))
+  return [...created, ...changed].sort((a, b) => urgencyOf(a) - urgencyOf(b))
 }
 
-/** New Services wait for spares, and other machines could take a used address that has no record. A deletion may be refused forever. */
-function rankOf({ do: action, isSpare, status }: RecordChange): number {
+/**
+ * Ranks a change, lowest first. Spares lead because new Services wait for them. Used IPs follow, because another machine could
+ * take one that has no record. Deletions come last, because NetBox may refuse them forever.
+ */
+function urgencyOf({ do: action, isSpare, status }: RecordChange): number {
   return isSpare ? -1 : ['active', 'reserved', 'deprecated', 'delete'].indexOf(action === 'delete' ? action : status)
 }

@@ -1,61 +1,69 @@
-/** What a pass writes into a record, and how a later pass tells that from the work of a person or of another cluster. */
+/**
+ * The descriptions that a sync writes into NetBox's IP records, such as `clarion/CLUSTER_ID: shop/web`. A later sync parses them,
+ * to tell its own records from those of a person or another cluster.
+ */
 import type { Stretch } from '@clarion/core'
 import type { IpRecord } from './read-netbox.ts'
 
-const LONGEST_DESCRIPTION = 200
-const MARKED = /^clarion\/(\w{1,32}): (.*)$/s
+const MAX_DESCRIPTION_LENGTH = 200
+const OUR_DESCRIPTION = /^clarion\/(\w{1,32}): (.*)$/s
 const SERVICE = '[a-z0-9-]+/[a-z0-9-]+'
 
-/** The meaning of a record for its address. */
+/** How the cluster uses an IP: the record's status, and its description after the cluster's ID. */
 export interface Use {
   readonly status: string
   readonly text: string
 }
 
+/** A free IP that is set aside for this cluster, in a range that several clusters share. */
 export const SPARE: Use = { status: 'reserved', text: 'spare' }
 export const RELEASED: Use = { status: 'deprecated', text: 'released' }
 
-/** The texts that a pass writes with each status. */
-const TEXTS: ReadonlyMap<string, RegExp> = new Map([
+/** The texts that a sync writes with each status. */
+const TEXT_PATTERNS: ReadonlyMap<string, RegExp> = new Map([
   ['active', new RegExp(`^${SERVICE}(, ${SERVICE})*$`)],
   ['reserved', new RegExp(`^(spare|cool-down( for ${SERVICE})?|reservation [a-z0-9.-]+)$`)],
   ['deprecated', /^released$/],
 ])
 
-/** NetBox counts code points, and trims a description too. */
+/** Builds a description. It is cut by code points and trimmed as NetBox would, so that it reads back unchanged. */
 export const describeUse = (clusterId: string, { text }: Use): string =>
-  [...`clarion/${clusterId}: ${text}`].slice(0, LONGEST_DESCRIPTION).join('').trim()
+  [...`clarion/${clusterId}: ${text}`].slice(0, MAX_DESCRIPTION_LENGTH).join('').trim()
 
 export interface Writing extends Use {
-  /** It is undefined if the description begins with the mark of no cluster. */
+  /** The cluster that the description names, or undefined if it does not begin with `clarion/ID: `. */
   readonly clusterId: string | undefined
-  /** Neither a pass nor a scanner has left this description with this status. */
+  /** A person has edited the record: neither a sync nor a ping scanner would leave this text with this status. */
   readonly isEdited: boolean
   readonly services: readonly string[]
 }
 
 export function readWriting({ status, description }: IpRecord): Writing {
-  const [, clusterId, text = ''] = MARKED.exec(description) ?? []
-  // A long list of Services was cut off within a name.
-  const whole = description.length < LONGEST_DESCRIPTION - 1 ? text : text.replace(/,( [a-z0-9/-]*)?$/, '')
-  // Ping scanners give this status to every address that is silent, as a spare always is.
-  const texts = status === RELEASED.status ? [...TEXTS.values()] : [TEXTS.get(status)]
-  const isEdited = !texts.some((pattern) => pattern?.test(whole))
-  return { clusterId, status, text, isEdited, services: whole.match(new RegExp(SERVICE, 'g')) ?? [] }
+  const [, clusterId, text = ''] = OUR_DESCRIPTION.exec(description) ?? []
+  // A description at the length limit may end within a Service's name, so its last entry is dropped.
+  const completeText = description.length < MAX_DESCRIPTION_LENGTH - 1 ? text : text.replace(/,( [a-z0-9/-]*)?$/, '')
+  // Any of our texts may come with `deprecated`, because ping scanners set that status on each silent IP, such as a spare.
+  const patterns = status === RELEASED.status ? [...TEXT_PATTERNS.values()] : [TEXT_PATTERNS.get(status)]
+  const isEdited = !patterns.some((pattern) => pattern?.test(completeText))
+  return { clusterId, status, text, isEdited, services: completeText.match(new RegExp(SERVICE, 'g')) ?? [] }
 }
 
 export const hasPersonsData = (record: IpRecord): boolean => record.isExtended || readWriting(record).isEdited
 
 /**
- * Only a foreign record closes its address, and a pass changes only ours. `given`: a person has recorded the address for this cluster.
- * `former`: another cluster has recorded it with our tag, and this one holds it from a backup, or for the same Service.
+ * Whose a record is:
+ *
+ * - `ours`: this cluster wrote it. A sync changes only these.
+ * - `given`: a person has recorded the IP for this cluster.
+ * - `former`: another cluster wrote it with our tag, and we have the IP from a backup, or for the same Service.
+ * - `foreign`: any other record. Only these keep the cluster from using their IP.
  */
 export type Ownership = 'ours' | 'given' | 'former' | 'foreign'
 
-/** The other records are those of this cluster, or of its former self. */
+/** Whether a record lacks our tag or is assigned to an interface, and so cannot be of this cluster or a predecessor. */
 export const isOfAnotherMachine = ({ tags, isAttached }: IpRecord, tag: string): boolean => !tags.includes(tag) || isAttached
 
-/** `held` is the address in this cluster, if it is used or in cool-down. */
+/** Classifies a record. `held` is its IP's entry in this cluster's address plan, if the IP is in use or in cooldown. */
 export function ownershipOf(record: IpRecord, tag: string, clusterIds: readonly string[], held: Stretch | undefined): Ownership {
   if (isOfAnotherMachine(record, tag)) return 'foreign'
   const { clusterId, services } = readWriting(record)
