@@ -48,7 +48,10 @@ export function fitExclusion(
   const filledGaps = gaps.sort((a, b) => Number(a.hasSpare) - Number(b.hasSpare) || Number(a.size - b.size)).slice(0, excess)
   const joinsPrevious = new Set(filledGaps.map(({ next }) => next))
   const entries: { readonly head: Closure; readonly last: bigint }[] = []
-  for (const next of closures) entries.push({ head: (joinsPrevious.has(next) && entries.pop()?.head) || next, last: next.last })
+  for (const next of closures) {
+    const previous = joinsPrevious.has(next) ? entries.pop() : undefined
+    entries.push({ head: previous?.head ?? next, last: next.last })
+  }
   const closed = entries.map(({ head, last }) => [
     spanText({ ...head, last }),
     last === head.last ? head.why : `one of several records or ranges, the first ${head.why}`,

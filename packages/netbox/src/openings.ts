@@ -48,12 +48,7 @@ export function recordsInGrants({ grants }: NetBoxFacts, records: readonly IpRec
 export function mapAreas(netbox: NetBoxFacts, foreign: readonly IpRecord[]): readonly Area[] {
   const { tag, grants, others } = netbox
   const byVrf = joinByVrf(grants)
-  const inTwoVrfs = [...byVrf.values()].flatMap((spans, i, all) =>
-    all
-      .slice(0, i)
-      .flat()
-      .flatMap((other) => spansWithin(spans, other)),
-  )
+  const inTwoVrfs = findOverlaps([...byVrf.values()])
   const foreignInGrants = recordsInGrants(netbox, foreign)
   const blocks = [...others, ...grants.filter(({ kind }) => kind === 'prefix')]
   const cutsOf = (grant: Block) => blocks.filter((block) => isCutOutOf(grant, block))
@@ -70,6 +65,14 @@ export function mapAreas(netbox: NetBoxFacts, foreign: readonly IpRecord[]): rea
     grants.map((grant) => closure(grant, 'not usable in its prefix')),
     EVERYTHING.map((span) => closure(span, `in no active prefix or IP range with the tag ${tag}`)),
   )
+}
+
+/** Returns the ranges that are in more than one of the lists. */
+function findOverlaps(lists: readonly (readonly Span[])[]): readonly Span[] {
+  return lists.flatMap((spans, index) => {
+    const earlierSpans = lists.slice(0, index).flat()
+    return earlierSpans.flatMap((earlier) => spansWithin(spans, earlier))
+  })
 }
 
 /**

@@ -1,18 +1,19 @@
 /**
- * One pass: read NetBox, exclude what it closes, and write back what the cluster uses. A pass keeps its state in the exclusion, so it may be
- * killed at any request. docs/design/netbox.md says why it is a separate command.
+ * Runs one sync with NetBox, called a "pass". It reads NetBox, puts the IPs that NetBox forbids ("closes") into each pool's "exclusion",
+ * an AddressReservation, and records in NetBox the IPs that the cluster uses. All its state is in the exclusion, so it may be killed at any
+ * request. docs/design/netbox.md says why it is a separate command.
  *
- * - A pass reads everything before it writes, and fails if nothing has the tag. A permission that hides objects gives an empty list,
- *   not an error.
- * - The exclusion is written before the records. A slow or read-only NetBox must not delay the closing of an address.
- * - The plan is computed without the pass's own exclusions. A result that depends on the last result could keep an address closed
- *   forever.
- * - Updates and deletions send `If-Match`. A person may take a record over between the read and the write.
- * - A failed request is not repeated. The next pass reads again, so a lost answer creates no duplicate.
- * - A pool grows after the controller has reported on its exclusion. Pools and reservations reach the controller on separate watches.
- * - A pass without news records its time every five minutes. Each change of a reservation makes the controller plan all Services.
- * - A custom field counts only if the token can read its default. NetBox fills in defaults by itself, so every record would count.
- * - A record with the cluster's tag and another ID does not close an address that the cluster holds from a backup. A controller of 0.5
+ * - A pass reads everything before it writes. It fails if nothing has the tag, because a missing permission gives an empty list and no error.
+ * - The exclusion is written before the records, so that a slow or read-only NetBox cannot delay the closing of an IP.
+ * - The plan ignores the exclusions of earlier passes. Otherwise an IP that was closed once could stay closed forever.
+ * - Updates and deletions send `If-Match`, because a person may take a record over between the read and the write.
+ * - A failed request is not retried. The next pass reads again, so a lost response creates no duplicate.
+ * - A pool grows only after the controller has reported on its exclusion. They reach the controller on separate watches, so it could
+ *   otherwise assign a closed IP of the new range.
+ * - A pass without changes records its time only every five minutes, because each change of a reservation makes the controller
+ *   reconcile all Services.
+ * - A custom field counts as a person's data only if the token can read its default. NetBox fills in defaults, so every record would count.
+ * - A record with this cluster's tag and another cluster's ID does not close an IP that was restored from a backup. A controller of 0.5
  *   would refuse the restored Service.
  * - A pass does not undo the status `deprecated`. A ping scanner would set it again, and each repair adds to NetBox's change log.
  */

@@ -23,15 +23,15 @@ import {
 } from '@clarion/core'
 import { type Ip, ipFromInt } from '@clarion/inet'
 import { type Exclusion, fitExclusion, fitKept, fitRanges } from './exclusion.ts'
-import { type Area, closure, mapAreas, recordsInGrants, usablePartOf } from './openings.ts'
+import { type Area, type Closure, closure, mapAreas, recordsInGrants, usablePartOf } from './openings.ts'
 import type { Block, IpRecord, NetBoxFacts } from './read-netbox.ts'
 import {
   describeUse,
   hasPersonsData,
   isOfAnotherMachine,
   ownershipOf,
+  parseDescription,
   RELEASED,
-  readWriting,
   SPARE,
   type Use,
 } from './records.ts'
@@ -168,14 +168,14 @@ function buildLedger({ netbox, plan, clusterIds, keptBefore }: PassFacts): Ledge
  * may mean that it now belongs to something else, such as a printer.
  */
 function keepAddress(record: IpRecord, held: Stretch | undefined, before: KeptEntry | undefined): Span & KeptEntry {
-  const { clusterId, services } = readWriting(record)
+  const { clusterId, services } = parseDescription(record)
   const why = clusterId === undefined ? `recorded for ${record.name}` : `kept for the data of record ${record.id}`
   const lastServices = before?.why === why ? before.for : services
   return { ...spanOf(record.ip), why, for: held?.services ?? lastServices }
 }
 
 function findOtherClusters({ former, tagged }: Ledger, { clusterIds }: PassFacts): PassPlan['otherClusters'] {
-  const idOf = (record: IpRecord) => readWriting(record).clusterId
+  const idOf = (record: IpRecord) => parseDescription(record).clusterId
   const ids = new Set(tagged.flatMap((record) => idOf(record) ?? []).filter((id) => !clusterIds.includes(id)))
   const held = Map.groupBy(former, idOf)
   return new Map([...ids].slice(0, MAX_OTHER_CLUSTERS).map((id) => [id, held.get(id)?.map(({ ip }) => ip) ?? []]))
@@ -246,16 +246,7 @@ function planPool(
   const unrecorded = pool.view.isShared ? subtractSpans(addresses, recorded) : []
   const notSpare = unrecorded.map((span) => closure(span, 'not recorded as a spare of this cluster'))
   const spares = [...uses].flatMap(([ip, use]) => (use === SPARE ? spanOf(ip) : []))
-  const conflicts = stretchesOf(pool).flatMap((stretch) =>
-    (stretch.state === 'used' ? spansWithin(closed, stretch) : []).map(({ first, family, why }): Conflict => {
-      const address = ipFromInt(first, family)
-      return {
-        address,
-        reason: 'AddressClosed',
-        message: `${stretch.services[0]} has ${address}, which is unavailable in NetBox: ${why}`,
-      }
-    }),
-  )
+  const conflicts = stretchesOf(pool).flatMap((stretch) => findConflicts(stretch, closed))
   const { name } = pool.view
   const keptHere = overlaySpans([...kept.values()].filter((entry) => spansWithin(addresses, entry).length > 0))
   const exclusion = fitExclusion(name, addresses, overlaySpans(closed, notSpare), spares)
@@ -273,6 +264,16 @@ function planPool(
   return { pool, growth, conflicts, lists, kept: fitKept(name, addresses, keptHere, spares), ...exclusion }
 }
 
+/** Reports the IPs that a Service uses although NetBox closes them. */
+function findConflicts(stretch: Stretch, closed: readonly Closure[]): readonly Conflict[] {
+  if (stretch.state !== 'used') return []
+  return spansWithin(closed, stretch).map(({ first, family, why }) => {
+    const address = ipFromInt(first, family)
+    const message = `${stretch.services[0]} has ${address}, which is unavailable in NetBox: ${why}`
+    return { address, reason: 'AddressClosed', message }
+  })
+}
+
 function listChanges(uses: ReadonlyMap<Ip, Use>, ledger: Ledger, { clusterIds, now }: PassFacts): readonly RecordChange[] {
   const { ours, allOurs, given, grantOf } = ledger
   const describe = (ip: Ip, use: Use) => {
@@ -284,9 +285,11 @@ function listChanges(uses: ReadonlyMap<Ip, Use>, ledger: Ledger, { clusterIds, n
     return grant === undefined || grant.isPopulated ? [] : [{ do: 'create', grant, ...describe(ip, use) }]
   })
   const changed = allOurs.flatMap((record): readonly RecordChange[] => {
-    // A person's status and text stay, so an adoption changes only the id.
-    const written = readWriting(record)
-    const use = written.isEdited ? written : (ours.get(record.ip) === record && uses.get(record.ip)) || RELEASED
+    const isDuplicate = ours.get(record.ip) !== record
+    const currentUse = isDuplicate ? RELEASED : (uses.get(record.ip) ?? RELEASED)
+    // A status or text that a person has edited stays, so adopting such a record changes only its cluster ID.
+    const recordedUse = parseDescription(record)
+    const use = recordedUse.isEdited ? recordedUse : currentUse
     const wanted = { record, ...describe(record.ip, use) }
     // The status `deprecated` is tolerated until the use changes, because a ping scanner would set it again after each repair.
     const hasStatus = record.status === wanted.status || record.status === RELEASED.status

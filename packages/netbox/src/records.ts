@@ -30,7 +30,7 @@ const TEXT_PATTERNS: ReadonlyMap<string, RegExp> = new Map([
 export const describeUse = (clusterId: string, { text }: Use): string =>
   [...`clarion/${clusterId}: ${text}`].slice(0, MAX_DESCRIPTION_LENGTH).join('').trim()
 
-export interface Writing extends Use {
+export interface ParsedDescription extends Use {
   /** The cluster that the description names, or undefined if it does not begin with `clarion/ID: `. */
   readonly clusterId: string | undefined
   /** A person has edited the record: neither a sync nor a ping scanner would leave this text with this status. */
@@ -38,7 +38,7 @@ export interface Writing extends Use {
   readonly services: readonly string[]
 }
 
-export function readWriting({ status, description }: IpRecord): Writing {
+export function parseDescription({ status, description }: IpRecord): ParsedDescription {
   const [, clusterId, text = ''] = OUR_DESCRIPTION.exec(description) ?? []
   // A description at the length limit may end within a Service's name, so its last entry is dropped.
   const completeText = description.length < MAX_DESCRIPTION_LENGTH - 1 ? text : text.replace(/,( [a-z0-9/-]*)?$/, '')
@@ -48,7 +48,7 @@ export function readWriting({ status, description }: IpRecord): Writing {
   return { clusterId, status, text, isEdited, services: completeText.match(new RegExp(SERVICE, 'g')) ?? [] }
 }
 
-export const hasPersonsData = (record: IpRecord): boolean => record.isExtended || readWriting(record).isEdited
+export const hasPersonsData = (record: IpRecord): boolean => record.isExtended || parseDescription(record).isEdited
 
 /**
  * Whose a record is:
@@ -66,7 +66,7 @@ export const isOfAnotherMachine = ({ tags, isAttached }: IpRecord, tag: string):
 /** Classifies a record. `held` is its IP's entry in this cluster's address plan, if the IP is in use or in cooldown. */
 export function ownershipOf(record: IpRecord, tag: string, clusterIds: readonly string[], held: Stretch | undefined): Ownership {
   if (isOfAnotherMachine(record, tag)) return 'foreign'
-  const { clusterId, services } = readWriting(record)
+  const { clusterId, services } = parseDescription(record)
   if (clusterId === undefined) return 'given'
   if (clusterIds.includes(clusterId)) return 'ours'
   const claim = held?.holding?.claim
