@@ -2,7 +2,7 @@ import type { Clock } from './clock.ts'
 
 /** A step of the wall clock is noticed within this time. */
 const COMPARE_EVERY_MS = 15_000
-/** A smaller difference is a slewed clock, or the error of a time that was read from an API server. */
+/** A smaller change of the wall clock is no jump. It may be NTP's slewing, or the imprecision of a time read from an API server. */
 const MIN_STEP_MS = 5_000
 
 export interface Clocks {
@@ -12,18 +12,18 @@ export interface Clocks {
 }
 
 /**
- * Runs `look` once: at the date, or soon after the wall clock has jumped in either direction. So `look` must check what is due. A plain timer
- * would be late, because it neither follows a corrected clock nor runs during a suspend. With an infinite date, only a jump ends the wait.
- * The returned function cancels it.
+ * Calls `onWake` once: at `date`, or soon after the wall clock has jumped in either direction. So `onWake` must check what is
+ * due. A plain timer could be late, because it neither follows a corrected clock nor runs during a suspend. With an infinite
+ * date, only a jump ends the wait. Returns a function that cancels the wait.
  */
-export function atDate({ clock, wallNow }: Clocks, date: number, look: () => void): () => void {
+export function atDate({ clock, wallNow }: Clocks, date: number, onWake: () => void): () => void {
   let cancel: () => void
   const wait = (now: number): void => {
     const offset = now - clock.now()
     cancel = clock.after(Math.min(Math.max(0, date - now), COMPARE_EVERY_MS), () => {
       const later = wallNow()
       const hasJumped = Math.abs(later - clock.now() - offset) > MIN_STEP_MS
-      if (later >= date || hasJumped) look()
+      if (later >= date || hasJumped) onWake()
       else wait(later)
     })
   }

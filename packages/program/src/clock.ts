@@ -2,28 +2,29 @@
 export interface Clock {
   /** Milliseconds, monotonic. */
   now(): number
-  /** Runs once after `ms`, with 0 after the present work; the returned function cancels it. */
+  /** Calls `run` once after `ms`, or with 0 in the next turn of the event loop. Returns a function that cancels the timer. */
   after(ms: number, run: () => void, slackMs?: number): () => void
-  /** True: this clock may wait up to `slackMs` longer, so that several timers share one wake-up. */
+  /** Whether this clock may fire up to `slackMs` late, so that several timers share one wake-up. */
   readonly usesSlack?: boolean
 }
 
-/** Node's global is a getter, which costs more than reading the time. */
+/** Cached, because Node's global `performance` is a getter that costs more than reading the time. */
 const { performance } = globalThis
 
 export const systemClock: Clock = {
   now: () => performance.now(),
   after(ms, run) {
     if (ms === 0) {
-      const soon = setImmediate(run) // a timer of 0 takes a whole millisecond, which every new Service would wait
-      return () => clearImmediate(soon)
+      // setTimeout(0) takes a whole millisecond, which would delay the IP of every new Service.
+      const immediate = setImmediate(run)
+      return () => clearImmediate(immediate)
     }
     const timer = setTimeout(run, ms)
     return () => clearTimeout(timer)
   },
 }
 
-/** Its timers keep no program alive. */
+/** A clock whose timers do not keep the process alive. */
 export const backgroundClock: Clock = {
   now: () => performance.now(),
   after(ms, run) {

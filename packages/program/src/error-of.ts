@@ -1,4 +1,4 @@
-/** The system's code for an error, such as ENOENT. (Not by `instanceof`: an error may come from another realm.) */
+/** Returns an error's code, such as ENOENT. It does not use `instanceof Error`, which fails for an error from another V8 context. */
 export function codeOf(error: unknown): string | undefined {
   return typeof error === 'object' && error !== null && 'code' in error && typeof error.code === 'string' ? error.code : undefined
 }
@@ -9,7 +9,10 @@ export function isAbsence(error: unknown): boolean {
   return code === 'ENOENT' || code === 'ENOTDIR'
 }
 
-/** The error for a name with several addresses has no message of its own, only one for each address. */
+/**
+ * Returns the message of any thrown value. For an AggregateError, as from a host name with several IPs, it joins the inner
+ * messages.
+ */
 export function messageOf(error: unknown): string {
   const causes = typeof error === 'object' && error !== null && 'errors' in error ? error.errors : undefined
   if (Array.isArray(causes) && causes.length > 0) return causes.map(messageOf).join(', ')
@@ -19,10 +22,16 @@ export function messageOf(error: unknown): string {
 /** A program cannot start with these flags or files. The message is one sentence for the operator. */
 export class StartRefused extends Error {}
 
-/** A folder in place of a file, a mistyped URL, and the faults of @clarion/link. An error from a worker keeps its code, but not its class. */
+/**
+ * The codes of errors that are no bugs: a folder in place of a file, a mistyped URL, and the faults of @clarion/link. They are
+ * matched by code, because an error from a worker thread loses its class.
+ */
 const REFUSAL_CODES: readonly unknown[] = ['EISDIR', 'ERR_INVALID_URL', 'ADDON_MISSING', 'ADDON_UNUSABLE', 'SOCKET_REFUSED']
 
-/** A refusal is one sentence, also one of the operating system about a file. Any other error is a bug, whose report needs the stack. */
+/**
+ * Formats the error that ends a program: just the message for a StartRefused, a file error or one of REFUSAL_CODES, and the stack
+ * for a bug.
+ */
 export function describeFatal(error: unknown): string {
   if (typeof error !== 'object' || error === null) return String(error)
   const isRefusal =

@@ -11,57 +11,60 @@ export type TarEntry =
   | { readonly kind: 'file'; readonly path: string; readonly mode: number; readonly bytes: Uint8Array }
   | { readonly kind: 'link'; readonly path: string; readonly target: string }
 
-const BLOCK = 512
-const NAME_LENGTH = 100
+const BLOCK_BYTES = 512
+const MAX_NAME_BYTES = 100
 const TYPE = { file: '0', link: '2', folder: '5' }
 const FOLDER_MODE = 0o755
 const LINK_MODE = 0o777
 
-/** Paths are relative. Folders are added automatically. Throws for a path or target beyond 100 bytes, and for a path that comes twice. */
+/**
+ * Builds an archive from relative paths, and adds their folders. Throws for a duplicate path, and for a path or target beyond 100
+ * bytes.
+ */
 export function tar(entries: readonly TarEntry[]): Buffer {
   const sorted = [...withFolders(entries)].sort(([a], [b]) => (a < b ? -1 : 1))
   const pieces = sorted.flatMap(([path, entry]) => {
     if (entry === undefined) return [header(`${path}/`, TYPE.folder, FOLDER_MODE, 0, '')]
     if (entry.kind === 'link') return [header(path, TYPE.link, LINK_MODE, 0, entry.target)]
     const { bytes, mode } = entry
-    return [header(path, TYPE.file, mode, bytes.length, ''), bytes, Buffer.alloc(-bytes.length & (BLOCK - 1))]
+    return [header(path, TYPE.file, mode, bytes.length, ''), bytes, Buffer.alloc(-bytes.length & (BLOCK_BYTES - 1))]
   })
-  return Buffer.concat([...pieces, Buffer.alloc(2 * BLOCK)])
+  return Buffer.concat([...pieces, Buffer.alloc(2 * BLOCK_BYTES)])
 }
 
-/** Every path once; folders have no entry. */
+/** Indexes the entries by path, and adds each parent folder with the value undefined. */
 function withFolders(entries: readonly TarEntry[]): ReadonlyMap<string, TarEntry | undefined> {
-  const all = new Map<string, TarEntry | undefined>()
+  const byPath = new Map<string, TarEntry | undefined>()
   for (const entry of entries) {
     const names = entry.path.split('/')
-    for (let depth = 1; depth < names.length; depth++) all.set(names.slice(0, depth).join('/'), undefined)
+    for (let depth = 1; depth < names.length; depth++) byPath.set(names.slice(0, depth).join('/'), undefined)
   }
   for (const entry of entries) {
-    if (all.has(entry.path)) throw new Error(`${entry.path} is in this archive twice`)
-    all.set(entry.path, entry)
+    if (byPath.has(entry.path)) throw new Error(`${entry.path} is in this archive twice`)
+    byPath.set(entry.path, entry)
   }
-  return all
+  return byPath
 }
 
 function header(path: string, type: string, mode: number, size: number, target: string): Buffer {
-  const block = Buffer.alloc(BLOCK)
-  const text = (offset: number, value: string) => void block.write(value, offset, 'utf8')
-  const octal = (offset: number, digits: number, value: number) => text(offset, value.toString(8).padStart(digits, '0'))
-  for (const name of [path, target]) if (Buffer.byteLength(name) > NAME_LENGTH) throw new Error(`${name} is too long for tar`)
-  text(0, path)
-  octal(100, 7, mode)
-  octal(108, 7, 0)
-  octal(116, 7, 0)
-  octal(124, 11, size)
-  octal(136, 11, 0)
+  const block = Buffer.alloc(BLOCK_BYTES)
+  const writeText = (offset: number, value: string) => void block.write(value, offset, 'utf8')
+  const writeOctal = (offset: number, digits: number, value: number) => writeText(offset, value.toString(8).padStart(digits, '0'))
+  for (const name of [path, target]) if (Buffer.byteLength(name) > MAX_NAME_BYTES) throw new Error(`${name} is too long for tar`)
+  writeText(0, path)
+  writeOctal(100, 7, mode)
+  writeOctal(108, 7, 0)
+  writeOctal(116, 7, 0)
+  writeOctal(124, 11, size)
+  writeOctal(136, 11, 0)
   block.fill(' ', 148, 156)
-  text(156, type)
-  text(157, target)
-  text(257, 'ustar\0')
-  text(263, '00')
-  octal(329, 7, 0)
-  octal(337, 7, 0)
-  octal(
+  writeText(156, type)
+  writeText(157, target)
+  writeText(257, 'ustar\0')
+  writeText(263, '00')
+  writeOctal(329, 7, 0)
+  writeOctal(337, 7, 0)
+  writeOctal(
     148,
     6,
     block.reduce((sum, byte) => sum + byte, 0),

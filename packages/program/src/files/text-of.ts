@@ -1,6 +1,6 @@
 /**
- * The text of a file as people save it: UTF-8, or UTF-16 as PowerShell writes it. A byte-order mark is no part of the text. Without one the
- * first character tells the encoding: YAML and JSON begin with an ASCII character.
+ * Decodes a file as UTF-8, or as the UTF-16 that PowerShell writes, and drops a byte-order mark. Without a mark, a zero byte in
+ * the first character reveals UTF-16, because YAML and JSON begin with an ASCII character.
  */
 export function decodeText(bytes: Uint8Array): string {
   const [first, second] = bytes

@@ -1,7 +1,4 @@
-/**
- * The two small HTTP servers of a program: health (`/healthz`, `/readyz`) and metrics (`/metrics`). A port still held by a predecessor is
- * waited for, so that a successor may start before it has ended.
- */
+/** The two small HTTP servers of a program: health (`/healthz`, `/readyz`) and metrics (`/metrics`). */
 import {
   createServer,
   type IncomingMessage,
@@ -14,7 +11,7 @@ import { pipeline, Readable } from 'node:stream'
 import type { Clock } from '../clock.ts'
 import { limitConnections } from './limit-connections.ts'
 
-/** The reasons why the program is not ready: words, empty when ready. */
+/** Returns the reasons why the program is not ready, or an empty list if it is. */
 export type Readiness = () => readonly string[]
 
 export interface HttpEndpoint {
@@ -25,10 +22,11 @@ export interface HttpEndpoint {
 
 const RETRY_MS = 500
 
-/** Limits of every server: idle clients cannot keep it busy. */
+/** The timeouts of the servers in milliseconds, so that slow or idle clients cannot occupy their connections. */
 export const LIMITS = { requestTimeout: 10_000, headersTimeout: 5_000, keepAliveTimeout: 5_000 } as const
 const MAX_CONNECTIONS = 64
 
+/** Starts listening, and retries after an error, so that a new pod can start while the old one still holds the port. */
 export function listenOn(
   server: PlainServer | SecureServer,
   host: string | undefined,
@@ -57,19 +55,22 @@ export function listenOn(
   return { listening, close }
 }
 
-/** The path alone: probes and scrapers add parameters, such as `?verbose`. */
+/** Returns the path without the query, because probes and scrapers add parameters such as `?verbose`. */
 const pathOf = ({ url = '' }: IncomingMessage): string => url.replace(/\?.*$/s, '')
 
-/** A page of the program, JSON, made for each request. */
+/** Handles a GET of an additional JSON endpoint on the health port. */
 export type Page = (query: URLSearchParams) => PageAnswer | Promise<PageAnswer>
 
 export interface PageAnswer {
   readonly status: number
-  /** A value, or a Readable of JSON lines, which is destroyed when its client goes or stops reading. */
+  /** A JSON value, or a Readable of JSON lines, which is destroyed when the client disconnects or stops reading. */
   readonly body: unknown
 }
 
-/** A web page can point its own name at 127.0.0.1, and then read the answers in a browser on the node. */
+/**
+ * The Host headers for which pages are served. This stops DNS rebinding, by which a web site could read them through a browser on
+ * the node.
+ */
 const LOOPBACK_HOST = /^(localhost|127\.0\.0\.1|\[::1\])(:\d+)?$/i
 
 const STALLED_AFTER_MS = 30_000
@@ -77,14 +78,15 @@ const STALLED_AFTER_MS = 30_000
 function sendPage(response: ServerResponse, { status, body }: PageAnswer): void {
   if (body instanceof Readable) {
     response.setTimeout(STALLED_AFTER_MS).writeHead(status, { 'content-type': 'application/x-ndjson' })
-    response.req.on('close', () => body.destroy()) // a response that waits behind another one never closes
+    // Listen on the request, because a pipelined response that waits behind another one never emits `close`.
+    response.req.on('close', () => body.destroy())
     pipeline(body, response, () => {})
   } else response.writeHead(status, { 'content-type': 'application/json' }).end(`${JSON.stringify(body)}\n`)
 }
 
 /**
- * `/healthz` names the reasons why the program needs a restart, and `/readyz` also those why it is not ready. `pages`, by path, are only
- * for the loopback address.
+ * Serves the probes. `/healthz` fails with the reasons from `liveness`, and `/readyz` also with those from `readiness`. `pages`
+ * are further endpoints by path. They have no authentication, so pass them only if `host` is the loopback address.
  */
 export function serveHealth(
   host: string | undefined,
@@ -132,7 +134,7 @@ export const metricsHandler =
     )
   }
 
-/** Without TLS and without access control: on the loopback address. */
+/** Serves `/metrics` without TLS or authentication. It is meant for the loopback address. */
 export const serveMetrics = (
   host: string,
   port: number,

@@ -1,12 +1,12 @@
-/** A certificate with its key in files of a folder, tls.crt and tls.key, as in a mounted Secret, which can change. */
+/** Reads tls.crt and tls.key from a folder, such as a mounted Secret, and reloads them when they are renewed. */
 import { createPrivateKey, X509Certificate } from 'node:crypto'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Clock } from '../clock.ts'
 import { StartRefused } from '../error-of.ts'
 
+/** A certificate and its private key, both as PEM. */
 export interface KeyPair {
-  /** PEM, both. */
   readonly cert: string
   readonly key: string
 }
@@ -17,15 +17,16 @@ export interface FollowOptions {
   readonly first?: KeyPair | undefined
   readonly clock: Clock
   readonly changed: (pair: KeyPair) => void
-  /** Why there is no usable pair; once for each sentence in a row. The pair in use stays. */
+  /** Called when the files are unusable, but not again for the same error. The last good pair stays in use. */
   readonly onFault: (why: string) => void
 }
 
-const LOOK_AGAIN_MS = 5_000
+const POLL_INTERVAL_MS = 5_000
 
-/** Rejects with a sentence if the two are missing, or do not belong together. */
+/** Reads the pair. Rejects if a file is missing, or if the key does not belong to the certificate. */
 export async function readKeyPair(folder: string): Promise<KeyPair> {
-  const cert = await readFile(join(folder, 'tls.crt'), 'utf8') // one after the other: if both are missing, the first is named
+  // The reads are sequential, so that the error always names the same file if both are missing.
+  const cert = await readFile(join(folder, 'tls.crt'), 'utf8')
   const key = await readFile(join(folder, 'tls.key'), 'utf8')
   try {
     if (!new X509Certificate(cert).checkPrivateKey(createPrivateKey(key)))
@@ -38,28 +39,28 @@ export async function readKeyPair(folder: string): Promise<KeyPair> {
   return { cert, key }
 }
 
-/** Reports each new pair; the returned function ends it. */
+/** Polls the files, and calls `changed` with each new pair. Returns a function that stops the polling. */
 export function followKeyPair({ folder, first, clock, changed, onFault }: FollowOptions): () => void {
-  let last = first
-  let said: string | undefined
-  let ended = false
-  const look = async () => {
-    const trouble = await take().catch((error: unknown) => (error instanceof Error ? error.message : String(error)))
-    if (ended) return
-    if (trouble !== undefined && trouble !== said) onFault(`${folder}: ${trouble}`)
-    said = trouble
-    cancel = clock.after(LOOK_AGAIN_MS, () => void look())
+  let pairInUse = first
+  let lastFault: string | undefined
+  let isStopped = false
+  const poll = async () => {
+    const fault = await reloadPair().catch((error: unknown) => (error instanceof Error ? error.message : String(error)))
+    if (isStopped) return
+    if (fault !== undefined && fault !== lastFault) onFault(`${folder}: ${fault}`)
+    lastFault = fault
+    cancel = clock.after(POLL_INTERVAL_MS, () => void poll())
   }
-  const take = async (): Promise<undefined> => {
-    const now = await readKeyPair(folder)
-    if (ended || (now.cert === last?.cert && now.key === last.key)) return
-    changed(now)
-    last = now
+  const reloadPair = async (): Promise<undefined> => {
+    const pair = await readKeyPair(folder)
+    if (isStopped || (pair.cert === pairInUse?.cert && pair.key === pairInUse.key)) return
+    changed(pair)
+    pairInUse = pair
   }
-  let cancel = first === undefined ? () => {} : clock.after(LOOK_AGAIN_MS, () => void look())
-  if (first === undefined) void look()
+  let cancel = first === undefined ? () => {} : clock.after(POLL_INTERVAL_MS, () => void poll())
+  if (first === undefined) void poll()
   return () => {
-    ended = true
+    isStopped = true
     cancel()
   }
 }

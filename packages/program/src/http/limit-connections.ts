@@ -5,14 +5,14 @@ import type { Server, Socket } from 'node:net'
  * loses its oldest, so a client that leaks connections displaces only its own.
  */
 export function limitConnections(server: Server, max: number): void {
-  const open = new Map<Socket, string | undefined>()
+  const sourceBySocket = new Map<Socket, string | undefined>()
   server.on('connection', (socket: Socket) => {
-    open.set(socket, socket.remoteAddress)
-    socket.once('close', () => open.delete(socket))
-    if (open.size <= max) return
-    const bySource = Map.groupBy(open.keys(), (socket) => open.get(socket))
+    sourceBySocket.set(socket, socket.remoteAddress)
+    socket.once('close', () => sourceBySocket.delete(socket))
+    if (sourceBySocket.size <= max) return
+    const bySource = Map.groupBy(sourceBySocket.keys(), (socket) => sourceBySocket.get(socket))
     const [oldest = socket] = [...bySource.values()].reduce((a, b) => (b.length > a.length ? b : a))
-    open.delete(oldest)
+    sourceBySocket.delete(oldest)
     oldest.destroy()
   })
 }

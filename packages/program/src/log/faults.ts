@@ -2,15 +2,19 @@
 import type { Clock } from '../clock.ts'
 import type { Fields, Log, Severity } from './log.ts'
 
-/** Longer than any of our retries, and than the time between two scrapes. */
-const OVER_MS = 150_000
-const LOOK_MS = 30_000
-/** Above this number a line is printed each time; the log has a limit of its own. */
+/**
+ * A fault is over when its line has not recurred for this long. That exceeds our retry intervals, and the time between two
+ * scrapes.
+ */
+const OVER_AFTER_MS = 150_000
+const SWEEP_INTERVAL_MS = 30_000
+/** Further faults are not tracked, so their lines are printed each time, up to the log's own rate limit. */
 const MAX_FAULTS = 1_000
 
 interface Fault {
   readonly msg: string
   readonly fields: Fields
+  /** When the line first occurred, in monotonic milliseconds. */
   readonly since: number
   last: number
   times: number
@@ -25,31 +29,31 @@ interface Fault {
 export function lastingLog(log: Log, clock: Clock): Log {
   const faults = new Map<string, Fault>()
 
-  const look = () => {
+  const sweepEndedFaults = () => {
     for (const [key, { msg, fields, since, last, times }] of faults) {
-      if (clock.now() - last < OVER_MS) continue
+      if (clock.now() - last < OVER_AFTER_MS) continue
       faults.delete(key)
       if (times > 1) log.info('fault is over', { ...fields, fault: msg, times, seconds: Math.round((last - since) / 1_000) })
     }
-    if (faults.size > 0) clock.after(LOOK_MS, look)
+    if (faults.size > 0) clock.after(SWEEP_INTERVAL_MS, sweepEndedFaults)
   }
 
-  const say =
+  const createMethod =
     (severity: Severity) =>
     (msg: string, fields: Fields = {}) => {
       const now = clock.now()
       const key = JSON.stringify([msg, fields])
-      const known = faults.get(key)
-      if (known !== undefined) {
-        known.last = now
-        known.times++
+      const ongoing = faults.get(key)
+      if (ongoing !== undefined) {
+        ongoing.last = now
+        ongoing.times++
         return
       }
-      if (faults.size === 0) clock.after(LOOK_MS, look)
+      if (faults.size === 0) clock.after(SWEEP_INTERVAL_MS, sweepEndedFaults)
       if (faults.size < MAX_FAULTS) faults.set(key, { msg, fields, since: now, last: now, times: 1 })
       log[severity](msg, fields)
     }
-  return { debug: log.debug, info: say('info'), warn: say('warn'), error: say('error') }
+  return { debug: log.debug, info: createMethod('info'), warn: createMethod('warn'), error: createMethod('error') }
 }
 
 interface Standing {
@@ -57,16 +61,16 @@ interface Standing {
   readonly where?: string
 }
 
-/** Takes all present faults, again and again, and passes on the new and the ended ones. */
+/** Returns a function that takes all current faults, and reports those that have begun or ended since its last call. */
 export function standingFaults<T extends Standing>(
-  began: (fault: T) => void,
-  ended: (fault: T) => void = () => {},
+  onBegin: (fault: T) => void,
+  onEnd: (fault: T) => void = () => {},
 ): (now: readonly T[]) => void {
   let before: ReadonlyMap<string, T> = new Map()
-  return (all) => {
-    const now = new Map(all.map((fault) => [`${fault.where} ${fault.message}`, fault]))
-    for (const [key, fault] of now) if (!before.has(key)) began(fault)
-    for (const [key, fault] of before) if (!now.has(key)) ended(fault)
-    before = now
+  return (faults) => {
+    const current = new Map(faults.map((fault) => [`${fault.where} ${fault.message}`, fault]))
+    for (const [key, fault] of current) if (!before.has(key)) onBegin(fault)
+    for (const [key, fault] of before) if (!current.has(key)) onEnd(fault)
+    before = current
   }
 }

@@ -5,12 +5,12 @@
 import { type Logger as Pino, pino } from 'pino'
 import { createLimit } from './limit.ts'
 
-/** `--log-level` */
+/** The values of `--log-level`. */
 export const LOG_LEVELS = ['all', 'debug', 'info', 'warn', 'error', 'none'] as const
 export type LogLevel = (typeof LOG_LEVELS)[number]
 
 export type Severity = 'debug' | 'info' | 'warn' | 'error'
-/** Context of a line. Never a secret. */
+/** The structured fields of a log line. They must not contain secrets. */
 export type Fields = Readonly<Record<string, unknown>>
 export type Log = Readonly<Record<Severity, (msg: string, fields?: Fields) => void>>
 
@@ -23,11 +23,14 @@ const PINO_LEVEL: Readonly<Record<LogLevel, string>> = {
   none: 'silent',
 }
 
-/** Lines with one message: so many at once, then so many a second; the next line that passes has the number of dropped ones. */
-const BURST = 200
-const PER_SECOND = 20
+/**
+ * The rate limit for lines with the same message. After some were dropped, the next line has their number in the field
+ * `suppressed`.
+ */
+const BURST_LINES = 200
+const LINES_PER_SECOND = 20
 
-/** `caller` names the part of the program; MetalLB prints a file and a line there. */
+/** Creates a log. `caller` names the part of the program, where MetalLB prints a file and a line. */
 export function createLog(caller: string, level: LogLevel, now: () => number, write?: (line: string) => void): Log {
   const options = {
     level: PINO_LEVEL[level],
@@ -36,15 +39,15 @@ export function createLog(caller: string, level: LogLevel, now: () => number, wr
     timestamp: () => `,"ts":"${new Date().toISOString()}"`,
     formatters: { level: (label: string) => ({ level: label }) },
   }
-  const out: Pino = write === undefined ? pino(options, pino.destination({ dest: 1, sync: true })) : pino(options, { write })
-  const limit = createLimit(BURST, PER_SECOND)
-  const say =
+  const logger: Pino = write === undefined ? pino(options, pino.destination({ dest: 1, sync: true })) : pino(options, { write })
+  const limit = createLimit(BURST_LINES, LINES_PER_SECOND)
+  const createMethod =
     (severity: Severity) =>
     (msg: string, fields: Fields = {}) => {
-      if (!out.isLevelEnabled(severity)) return
+      if (!logger.isLevelEnabled(severity)) return
       const suppressed = limit(msg, now())
       if (suppressed === undefined) return
-      out[severity](suppressed > 0 ? { ...fields, suppressed } : fields, msg)
+      logger[severity](suppressed > 0 ? { ...fields, suppressed } : fields, msg)
     }
-  return { debug: say('debug'), info: say('info'), warn: say('warn'), error: say('error') }
+  return { debug: createMethod('debug'), info: createMethod('info'), warn: createMethod('warn'), error: createMethod('error') }
 }

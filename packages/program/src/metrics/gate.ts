@@ -1,6 +1,6 @@
 /**
- * Access to metrics: a user needs the right to `get` /metrics in the cluster. The API server reviews the bearer token. Its answers are kept
- * for a moment, by the SHA-256 of the token; the token itself is not kept.
+ * Authorizes requests for metrics: the bearer token's user needs the RBAC permission to `get` /metrics. The API server's reviews
+ * are cached briefly, by the token's hash, so that the token itself is not stored.
  */
 import type { Clock } from '../clock.ts'
 
@@ -9,16 +9,19 @@ export type Review = 'Allowed' | 'TokenRefused' | 'NotAllowed' | 'NotReviewed'
 
 export type Access = Review | 'NoToken' | 'TooMany'
 
-const ALLOWED_MS = 60_000
-const REFUSED_MS = 10_000
-/** While no review is possible: metrics are most useful when the API server is away. */
-const KEPT_MS = 600_000
+const ALLOWED_TTL_MS = 60_000
+const REFUSED_TTL_MS = 10_000
+/**
+ * An allowed token stays valid this long if it cannot be reviewed again, because metrics matter most while the API server is
+ * down.
+ */
+const FALLBACK_TTL_MS = 600_000
 const MAX_ALLOWED = 64
 const MAX_REFUSED = 256
-const AT_ONCE = 8
-const LONGEST_TOKEN = 8_192
+const MAX_CONCURRENT_REVIEWS = 8
+const MAX_TOKEN_LENGTH = 8_192
 
-interface Known {
+interface CachedReview {
   readonly review: Review
   readonly at: number
 }
@@ -29,48 +32,51 @@ export interface GateOptions {
   readonly clock: Clock
 }
 
-/** Takes the header Authorization. Wrong tokens cannot remove admitted ones: refused ones have a store of their own. */
+/**
+ * Returns a function that checks an Authorization header. Refused tokens have their own cache, so that a flood cannot evict
+ * allowed ones.
+ */
 export function createGate({ review, digest, clock }: GateOptions): (authorization: string | undefined) => Promise<Access> {
-  const allowed = new Map<string, Known>()
-  const refused = new Map<string, Known>()
-  const asking = new Map<string, Promise<Access>>()
+  const allowed = new Map<string, CachedReview>()
+  const refused = new Map<string, CachedReview>()
+  const pendingReviews = new Map<string, Promise<Access>>()
 
-  const young = (known: Known | undefined, ms: number) => known !== undefined && clock.now() - known.at < ms
+  const isYoungerThan = (entry: CachedReview | undefined, ms: number) => entry !== undefined && clock.now() - entry.at < ms
 
-  const ask = async (token: string, key: string): Promise<Access> => {
+  const reviewAndCache = async (token: string, key: string): Promise<Access> => {
     const answer = await review(token)
-    const known = { review: answer, at: clock.now() }
-    if (answer === 'NotReviewed') return young(allowed.get(key), KEPT_MS) ? 'Allowed' : answer
-    if (answer === 'Allowed') put(allowed, key, known, MAX_ALLOWED)
+    const entry = { review: answer, at: clock.now() }
+    if (answer === 'NotReviewed') return isYoungerThan(allowed.get(key), FALLBACK_TTL_MS) ? 'Allowed' : answer
+    if (answer === 'Allowed') putEvictingOldest(allowed, key, entry, MAX_ALLOWED)
     else {
       allowed.delete(key)
-      put(refused, key, known, MAX_REFUSED)
+      putEvictingOldest(refused, key, entry, MAX_REFUSED)
     }
     return answer
   }
 
   return async (authorization) => {
     const token = /^Bearer +([\w.~+/=-]+) *$/i.exec(authorization ?? '')?.[1]
-    if (token === undefined || token.length > LONGEST_TOKEN) return 'NoToken'
+    if (token === undefined || token.length > MAX_TOKEN_LENGTH) return 'NoToken'
     const key = digest(token)
     const refusal = refused.get(key)
-    if (young(allowed.get(key), ALLOWED_MS)) return 'Allowed'
-    if (refusal !== undefined && young(refusal, REFUSED_MS)) return refusal.review
-    const asked = asking.get(key)
-    if (asked !== undefined) return asked
-    if (asking.size >= AT_ONCE) return young(allowed.get(key), KEPT_MS) ? 'Allowed' : 'TooMany'
-    const answer = ask(token, key).finally(() => asking.delete(key))
-    asking.set(key, answer)
+    if (isYoungerThan(allowed.get(key), ALLOWED_TTL_MS)) return 'Allowed'
+    if (refusal !== undefined && isYoungerThan(refusal, REFUSED_TTL_MS)) return refusal.review
+    const pending = pendingReviews.get(key)
+    if (pending !== undefined) return pending
+    if (pendingReviews.size >= MAX_CONCURRENT_REVIEWS)
+      return isYoungerThan(allowed.get(key), FALLBACK_TTL_MS) ? 'Allowed' : 'TooMany'
+    const answer = reviewAndCache(token, key).finally(() => pendingReviews.delete(key))
+    pendingReviews.set(key, answer)
     return answer
   }
 }
 
-/** The oldest makes room. */
-function put(shelf: Map<string, Known>, key: string, known: Known, max: number): void {
-  shelf.delete(key)
-  for (const oldest of shelf.keys()) {
-    if (shelf.size < max) break
-    shelf.delete(oldest)
+function putEvictingOldest(cache: Map<string, CachedReview>, key: string, entry: CachedReview, max: number): void {
+  cache.delete(key)
+  for (const oldest of cache.keys()) {
+    if (cache.size < max) break
+    cache.delete(oldest)
   }
-  shelf.set(key, known)
+  cache.set(key, entry)
 }

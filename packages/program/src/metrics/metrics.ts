@@ -3,28 +3,28 @@ import { Counter, collectDefaultMetrics, Gauge, Registry } from 'prom-client'
 
 export interface CommonMetrics {
   readonly registry: Registry
-  /** Objects handled after a change. */
+  /** Counts the changes of cluster objects that were handled. */
   readonly updates: Counter
   readonly updateErrors: Counter
   readonly configLoaded: Gauge
   /** 1 while a configuration is refused and an older one is in force. */
   readonly configStale: Gauge
-  /** A request for metrics was denied. */
+  /** Counts a denied request for metrics. */
   metricsRefused(reason: string): void
-  /** Kinds of objects whose watch is stale. */
+  /** Sets the kinds whose watch is stale. */
   stale(kinds: readonly string[]): void
-  /** Kinds of configuration without objects, whose last ones are in force. */
+  /** Sets the configuration kinds whose objects are all gone, so that their last ones stay in force. */
   kept(kinds: readonly string[]): void
 }
 
-/** With the library's 10 ms, the samples of the event loop would take most of an idle controller's CPU time. */
+/** How often the event loop's lag is sampled. prom-client's default of 10 ms would take most of an idle controller's CPU time. */
 const LAG_SAMPLE_MS = 250
 
 function collectProcessMetrics(registry: Registry): void {
   collectDefaultMetrics({ register: registry, eventLoopMonitoringPrecision: LAG_SAMPLE_MS })
   // Node reports the whole time between two samples. The lag is only the part beyond their interval.
-  for (const figure of ['min', 'max', 'mean', 'p50', 'p90', 'p99']) {
-    const gauge = registry.getSingleMetric(`nodejs_eventloop_lag_${figure}_seconds`)
+  for (const statistic of ['min', 'max', 'mean', 'p50', 'p90', 'p99']) {
+    const gauge = registry.getSingleMetric(`nodejs_eventloop_lag_${statistic}_seconds`)
     if (!(gauge instanceof Gauge)) continue
     const set = gauge.set.bind(gauge)
     gauge.set = (_labels: unknown, seconds = 0) => set(Math.max(0, Number(seconds) - LAG_SAMPLE_MS / 1_000))
@@ -51,7 +51,7 @@ export function commonMetrics(version: string): CommonMetrics {
     labelNames: ['kind'],
     registers,
   })
-  const mark = (gauge: Gauge, kinds: readonly string[]) => {
+  const setKinds = (gauge: Gauge, kinds: readonly string[]) => {
     gauge.reset()
     for (const kind of kinds) gauge.set({ kind }, 1)
   }
@@ -80,7 +80,7 @@ export function commonMetrics(version: string): CommonMetrics {
       help: '1 while a configuration is refused and an older one is in force.',
       registers,
     }),
-    stale: (kinds) => mark(stale, kinds),
-    kept: (kinds) => mark(kept, kinds),
+    stale: (kinds) => setKinds(stale, kinds),
+    kept: (kinds) => setKinds(kept, kinds),
   }
 }

@@ -11,17 +11,20 @@ const EVERY_ADDRESS = undefined
 
 export interface OpenMetricsOptions {
   readonly flags: TlsValues & { readonly port: number; readonly 'metrics-cert-dir': string }
-  /** Decides on access; undefined without an API server: then every user of this machine has access. */
+  /**
+   * Reviews a bearer token at the API server. Without it, metrics are served on the loopback address, with no TLS or
+   * authentication.
+   */
   readonly review: ((token: string) => Promise<Review>) | undefined
   readonly render: () => Promise<string>
-  /** The name in the certificate. */
+  /** The name in the self-signed certificate. */
   readonly name: string
   readonly refused: (why: Access) => void
   readonly log: Log
   readonly clock?: Clock
 }
 
-/** The metrics of a program at the ports of its flags, none for 0. Rejects with a sentence if the certificate cannot be read. */
+/** Starts the metrics server on `--port`, or none if that is 0. Rejects if the certificate cannot be read. */
 export async function openMetrics(options: OpenMetricsOptions): Promise<readonly HttpEndpoint[]> {
   const { flags, review, render, name, clock = systemClock } = options
   const log = lastingLog(options.log, clock)

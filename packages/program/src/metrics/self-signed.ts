@@ -30,28 +30,31 @@ const der = (tag: number, ...parts: readonly Uint8Array[]): Buffer => {
   const length = n < 0x80 ? [n] : n < 0x100 ? [0x81, n] : [0x82, n >> 8, n & 0xff]
   return Buffer.concat([Buffer.from([tag, ...length]), body])
 }
-const time = (ms: number) => der(GENERALIZED_TIME, Buffer.from(`${new Date(ms).toISOString().replace(/[-:T]|\.\d+/g, '')}`))
-const bits = (bytes: Uint8Array) => der(BIT_STRING, Buffer.from([0]), bytes)
+const derTime = (ms: number) => der(GENERALIZED_TIME, Buffer.from(`${new Date(ms).toISOString().replace(/[-:T]|\.\d+/g, '')}`))
+const derBitString = (bytes: Uint8Array) => der(BIT_STRING, Buffer.from([0]), bytes)
 
-/** Valid for ten years: it ends with its process. `now` is milliseconds since the epoch. */
+/**
+ * Creates a key and its certificate, which lasts ten years because it is not renewed while the process runs. `now` is epoch
+ * milliseconds.
+ */
 export function selfSigned(name: string, now: number): KeyPair {
   const { publicKey, privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' })
   const serial = randomBytes(16)
   serial[0] = 1 // positive, and no leading zero
-  const who = der(SEQUENCE, der(SET, der(SEQUENCE, COMMON_NAME, der(UTF8_STRING, Buffer.from(name)))))
-  const names = der(SEQUENCE, SUBJECT_ALT_NAME, der(OCTET_STRING, der(SEQUENCE, der(DNS_NAME, Buffer.from(name)))))
-  const tbs = der(
+  const distinguishedName = der(SEQUENCE, der(SET, der(SEQUENCE, COMMON_NAME, der(UTF8_STRING, Buffer.from(name)))))
+  const altNameExtension = der(SEQUENCE, SUBJECT_ALT_NAME, der(OCTET_STRING, der(SEQUENCE, der(DNS_NAME, Buffer.from(name)))))
+  const tbsCertificate = der(
     SEQUENCE,
     VERSION_3,
     der(INTEGER, serial),
     ECDSA_WITH_SHA256,
-    who,
-    der(SEQUENCE, time(now - SKEW_MS), time(now + 10 * YEAR_MS)),
-    who,
+    distinguishedName,
+    der(SEQUENCE, derTime(now - SKEW_MS), derTime(now + 10 * YEAR_MS)),
+    distinguishedName,
     publicKey.export({ type: 'spki', format: 'der' }),
-    der(0xa3, der(SEQUENCE, names)),
+    der(0xa3, der(SEQUENCE, altNameExtension)),
   )
-  const certificate = der(SEQUENCE, tbs, ECDSA_WITH_SHA256, bits(sign('sha256', tbs, privateKey)))
+  const certificate = der(SEQUENCE, tbsCertificate, ECDSA_WITH_SHA256, derBitString(sign('sha256', tbsCertificate, privateKey)))
   return { cert: pem('CERTIFICATE', certificate), key: pkcs8(privateKey) }
 }
 

@@ -6,10 +6,12 @@ export interface Series {
 }
 
 /**
- * Makes the series of a metric for each scrape, from facts that exist anyway: prom-client would keep some 300 bytes for each of thousands.
+ * Makes a metric compute its series at each scrape instead of storing them. prom-client would keep about 300 bytes for each of
+ * thousands of series.
  */
-export function seriesOf(metric: Counter | Gauge, now: () => Series[]): void {
-  // A second call replaces the first. Wrapping `metric.get` itself would keep every earlier source alive.
-  const described: Gauge['get'] = Object.getPrototypeOf(metric).get.bind(metric)
-  metric.get = async () => ({ ...(await described()), values: now() })
+export function seriesOf(metric: Counter | Gauge, computeSeries: () => Series[]): void {
+  // Use the prototype's method, so that a second call replaces the first. Wrapping `metric.get` would keep every earlier callback
+  // alive.
+  const originalGet: Gauge['get'] = Object.getPrototypeOf(metric).get.bind(metric)
+  metric.get = async () => ({ ...(await originalGet()), values: computeSeries() })
 }

@@ -4,17 +4,16 @@ import { LOG_LEVELS, type LogLevel } from '../log/log.ts'
 import { TLS_FLAGS, type TlsValues, tlsRefusal } from '../metrics/tls-flags.ts'
 import { type Flag, FlagRefused, integer, oneOf, type ParsedValues, text } from './flags.ts'
 
-/** The location of the cluster. */
 export type ClusterLocation = { readonly at: 'api' } | { readonly at: 'folder'; readonly path: string }
 
-/** `api`, the Kubernetes API server; or `folder:PATH`, a folder of manifests. */
+/** Parses `--cluster`: `api` for the Kubernetes API server, or `folder:PATH` for a folder of manifests. */
 export const clusterLocation = (value: string): ClusterLocation => {
   if (value === 'api') return { at: 'api' }
   if (!value.startsWith('folder:') || value.length === 'folder:'.length) throw new FlagRefused('must be api or folder:PATH')
   return { at: 'folder', path: value.slice('folder:'.length) }
 }
 
-/** Accepted, so that MetalLB's manifests start; each use causes a warning. */
+/** Defines a flag of MetalLB that does nothing here. It is accepted with a warning, so that MetalLB's manifests still start. */
 export const withoutEffect = (about: string, noEffect: string, env?: string): Flag<string> => ({
   ...(env === undefined ? {} : { env }),
   default: '',
@@ -25,7 +24,7 @@ export const withoutEffect = (about: string, noEffect: string, env?: string): Fl
 
 const NO_FRR = 'Clarion does not use FRR'
 
-/** The same for a variable without a flag. */
+/** Like `withoutEffect`, for an environment variable that has no flag. */
 const variableWithoutEffect = (env: string, noEffect: string): Flag<string> => ({
   ...withoutEffect('', noEffect, env),
   onlyEnv: true,
@@ -75,7 +74,7 @@ export const COMMON_FLAGS = {
   'frr-reloader-pid-file': variableWithoutEffect('FRR_RELOADER_PID_FILE', NO_FRR),
 }
 
-/** Values that are valid alone, but not together. */
+/** Checks the parsed flags against each other, and turns a contradiction into an error with exit code 2. */
 export function together<V extends TlsValues>(program: string, parsed: ParsedValues<V>): ParsedValues<V> {
   const why = 'exit' in parsed ? undefined : tlsRefusal(parsed.values)
   return why === undefined ? parsed : { exit: 2, text: `${program}: ${why}` }

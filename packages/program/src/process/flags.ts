@@ -1,5 +1,5 @@
 /**
- * Flags and environment as a table: each flag is read once, parsed into a typed value or refused in one sentence. Go's spellings are
+ * Parses flags and environment variables from a table of definitions, into typed values or a one-line error. Go's spellings are
  * accepted (`-name value`, `--name=value`, `--bool`, `--bool=false`), because MetalLB's manifests use them.
  */
 import { Command, CommanderError, Option } from 'commander'
@@ -10,12 +10,13 @@ export interface Flag<T> {
   readonly default: T
   /** Returns the value, or throws a FlagRefused with the reason. */
   readonly parse: (text: string) => T
+  /** The help text. */
   readonly about: string
-  /** Accepted for MetalLB's manifests; why it does nothing here. */
+  /** Set on a flag that is accepted only for MetalLB's manifests. It says why the flag does nothing here. */
   readonly noEffect?: string
   /** Another flag that must be set or true; otherwise this one has no effect, and causes a warning. */
   readonly needs?: string
-  /** Its name is no flag: only the environment sets it. */
+  /** The setting has no command-line flag, only its environment variable. */
   readonly onlyEnv?: true
 }
 
@@ -48,7 +49,7 @@ export function integer(min: number, max: number): (value: string) => number {
   }
 }
 
-/** As Go's strconv.ParseBool reads them. */
+/** The spellings that Go's strconv.ParseBool accepts. */
 const TRUE: readonly string[] = ['1', 't', 'T', 'true', 'True', 'TRUE']
 const FALSE: readonly string[] = ['0', 'f', 'F', 'false', 'False', 'FALSE']
 
@@ -58,7 +59,10 @@ export function boolean(value: string): boolean {
   throw new FlagRefused('must be true or false')
 }
 
-/** `argv` without the program's own name; --version prints `version`. */
+/**
+ * Parses `argv`, which must not include the program's name. It neither prints nor exits: help, version and errors are returned as
+ * text.
+ */
 export function parseFlags<F extends Readonly<Record<string, Flag<unknown>>>>(
   program: string,
   version: string,
@@ -74,48 +78,48 @@ export function parseFlags<F extends Readonly<Record<string, Flag<unknown>>>>(
     command.addOption(new Option(`--${name} ${flag.parse === boolean ? '[value]' : '<value>'}`, flag.about))
   }
   try {
-    command.parse(argv.map(goSpelling), { from: 'user' })
+    command.parse(argv.map(withTwoDashes), { from: 'user' })
   } catch (error) {
     if (!(error instanceof CommanderError)) throw error
-    const said = printed.join('').trim()
-    return error.exitCode === 0 ? { exit: 0, text: said } : { exit: 2, text: `${program}: ${said.replace(/^error: /, '')}` }
+    const output = printed.join('').trim()
+    return error.exitCode === 0 ? { exit: 0, text: output } : { exit: 2, text: `${program}: ${output.replace(/^error: /, '')}` }
   }
-  return readAll(program, flags, command.opts(), env)
+  return resolveValues(program, flags, command.opts(), env)
 }
 
 /** Go's flag package accepts one dash instead of two. */
-const goSpelling = (arg: string): string => (/^-[a-z][a-z0-9-]+(=|$)/.test(arg) ? `-${arg}` : arg)
+const withTwoDashes = (arg: string): string => (/^-[a-z][a-z0-9-]+(=|$)/.test(arg) ? `-${arg}` : arg)
 
-const camel = (name: string): string => name.replace(/-([a-z0-9])/g, (_, c: string) => c.toUpperCase())
+const toCamelCase = (name: string): string => name.replace(/-([a-z0-9])/g, (_, c: string) => c.toUpperCase())
 
-function readAll<F extends Readonly<Record<string, Flag<unknown>>>>(
+function resolveValues<F extends Readonly<Record<string, Flag<unknown>>>>(
   program: string,
   flags: F,
-  given: Readonly<Record<string, unknown>>,
+  options: Readonly<Record<string, unknown>>,
   env: Readonly<Record<string, string | undefined>>,
 ): Parsed<F> {
   const values: Record<string, unknown> = {}
-  const used: (readonly [called: string, flag: Flag<unknown>])[] = []
+  const usedFlags: (readonly [called: string, flag: Flag<unknown>])[] = []
   for (const [name, flag] of Object.entries(flags)) {
-    const onLine = given[camel(name)]
+    const fromArgs = options[toCamelCase(name)]
     const fromEnv = flag.env === undefined || env[flag.env] === '' ? undefined : env[flag.env]
-    const written = onLine === true ? 'true' : onLine === undefined ? fromEnv : String(onLine)
-    if (written === undefined) {
+    const rawValue = fromArgs === true ? 'true' : fromArgs === undefined ? fromEnv : String(fromArgs)
+    if (rawValue === undefined) {
       values[name] = flag.default
       continue
     }
-    const called = onLine === undefined ? `environment variable ${flag.env}` : `flag --${name}`
+    const source = fromArgs === undefined ? `environment variable ${flag.env}` : `flag --${name}`
     try {
-      values[name] = flag.parse(written)
+      values[name] = flag.parse(rawValue)
     } catch (error) {
       if (!(error instanceof FlagRefused)) throw error
-      return { exit: 2, text: `${program}: ${called}: ${error.message}, not ${JSON.stringify(written)}` }
+      return { exit: 2, text: `${program}: ${source}: ${error.message}, not ${JSON.stringify(rawValue)}` }
     }
-    used.push([called, flag])
+    usedFlags.push([source, flag])
   }
-  const warnings = used.flatMap(([called, { noEffect, needs }]) => {
-    if (noEffect !== undefined) return `${called} has no effect: ${noEffect}`
-    return needs === undefined || values[needs] ? [] : `${called} has no effect without --${needs}`
+  const warnings = usedFlags.flatMap(([source, { noEffect, needs }]) => {
+    if (noEffect !== undefined) return `${source} has no effect: ${noEffect}`
+    return needs === undefined || values[needs] ? [] : `${source} has no effect without --${needs}`
   })
   return { values: values as ValuesOf<F>, warnings }
 }

@@ -1,11 +1,11 @@
 import { readFile } from 'node:fs/promises'
 
-const POD_NAMESPACE = '/var/run/secrets/kubernetes.io/serviceaccount/namespace'
-const DEFAULT = 'metallb-system'
+const POD_NAMESPACE_FILE = '/var/run/secrets/kubernetes.io/serviceaccount/namespace'
+const DEFAULT_NAMESPACE = 'metallb-system'
 
-/** The namespace in use: the given one, else the pod's own, else MetalLB's. */
-export async function namespaceOr(given: string, file = POD_NAMESPACE): Promise<string> {
-  if (given !== '') return given
-  const own = await readFile(file, 'utf8').catch(() => '')
-  return own.trim() || DEFAULT
+/** Returns the configured namespace, or if that is empty the pod's own, or outside a pod metallb-system. */
+export async function namespaceOr(configured: string, file = POD_NAMESPACE_FILE): Promise<string> {
+  if (configured !== '') return configured
+  const podNamespace = await readFile(file, 'utf8').catch(() => '')
+  return podNamespace.trim() || DEFAULT_NAMESPACE
 }

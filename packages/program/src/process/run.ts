@@ -1,4 +1,4 @@
-/** How a program starts and ends: refusals print one sentence, SIGTERM and SIGINT stop it, a bug prints its stack. */
+/** Runs a long-lived program until SIGTERM or SIGINT, and exits. An expected error prints one line, and a bug prints its stack. */
 
 import { systemClock } from '../clock.ts'
 import { describeFatal } from '../error-of.ts'
