@@ -96,14 +96,14 @@ export const SOCKET_MUTANTS: readonly Mutant[] = [
   {
     name: 'metrics without a token',
     file: 'packages/program/src/metrics/serve-secure-metrics.ts',
-    find: "if (verdict === 'Allowed') return show(request, response)",
-    replace: "if (verdict === 'Allowed' || verdict === 'NoToken') return show(request, response)",
+    find: "if (verdict === 'Allowed') return sendMetrics(request, response)",
+    replace: "if (verdict === 'Allowed' || verdict === 'NoToken') return sendMetrics(request, response)",
     tests: ['packages/program/src/metrics/serve-secure-metrics'],
   },
   {
     name: 'a renewed certificate is not shown',
     file: 'packages/program/src/http/key-pair-files.ts',
-    find: 'changed(now)',
+    find: 'changed(pair)',
     replace: '',
     tests: ['packages/program/src/http/key-pair-files', 'packages/program/src/metrics/serve-secure-metrics'],
   },

@@ -27,7 +27,8 @@ export function tar(entries: readonly TarEntry[]): Buffer {
     if (entry === undefined) return [header(`${path}/`, TYPE.folder, FOLDER_MODE, 0, '')]
     if (entry.kind === 'link') return [header(path, TYPE.link, LINK_MODE, 0, entry.target)]
     const { bytes, mode } = entry
-    return [header(path, TYPE.file, mode, bytes.length, ''), bytes, Buffer.alloc(-bytes.length & (BLOCK_BYTES - 1))]
+    const padding = Buffer.alloc(-bytes.length & (BLOCK_BYTES - 1)) // up to the next whole block
+    return [header(path, TYPE.file, mode, bytes.length, ''), bytes, padding]
   })
   return Buffer.concat([...pieces, Buffer.alloc(2 * BLOCK_BYTES)])
 }
@@ -64,11 +65,8 @@ function header(path: string, type: string, mode: number, size: number, target: 
   writeText(263, '00')
   writeOctal(329, 7, 0)
   writeOctal(337, 7, 0)
-  writeOctal(
-    148,
-    6,
-    block.reduce((sum, byte) => sum + byte, 0),
-  )
-  block[154] = 0 // six digits, NUL, space
+  const checksum = block.reduce((sum, byte) => sum + byte, 0)
+  writeOctal(148, 6, checksum)
+  block[154] = 0 // The checksum's six digits are followed by a NUL and a space.
   return block
 }

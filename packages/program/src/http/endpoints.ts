@@ -98,26 +98,31 @@ export function serveHealth(
   liveness: () => readonly string[] = () => [],
 ): HttpEndpoint {
   const handler: RequestListener = (request, response) => {
-    const asked = request.method === 'GET' ? URL.parse(request.url ?? '', 'http://host') : null
-    const page = asked !== null && Object.hasOwn(pages, asked.pathname) ? pages[asked.pathname] : undefined
-    if (asked !== null && page !== undefined) {
-      const send = (answer: PageAnswer) => sendPage(response, answer)
-      if (!LOOPBACK_HOST.test(request.headers.host ?? ''))
-        return send({ status: 403, body: { error: 'the host is not localhost' } })
-      Promise.resolve(page(asked.searchParams)).then(send, (error: unknown) =>
-        send({ status: 500, body: { error: String(error) } }),
-      )
-      return
-    }
+    const url = request.method === 'GET' ? URL.parse(request.url ?? '', 'http://host') : null
+    const page = url !== null && Object.hasOwn(pages, url.pathname) ? pages[url.pathname] : undefined
+    if (url !== null && page !== undefined) return servePage(page, url.searchParams, request, response)
     const path = pathOf(request)
-    const missing = path === '/readyz' ? [...liveness(), ...readiness()] : liveness()
-    if (path !== '/healthz' && path !== '/readyz') response.writeHead(404).end()
-    else
-      response
-        .writeHead(missing.length === 0 ? 200 : 503, { 'content-type': 'text/plain' })
-        .end(`${missing.join('\n') || 'ok'}\n`)
+    const problems = path === '/readyz' ? [...liveness(), ...readiness()] : liveness()
+    if (path === '/healthz' || path === '/readyz') sendProbeResult(response, problems)
+    else response.writeHead(404).end()
   }
   return listenOn(createServer(LIMITS, handler), host, port, clock, onFault)
+}
+
+function servePage(page: Page, query: URLSearchParams, request: IncomingMessage, response: ServerResponse): void {
+  if (!LOOPBACK_HOST.test(request.headers.host ?? '')) {
+    sendPage(response, { status: 403, body: { error: 'the host is not localhost' } })
+    return
+  }
+  Promise.resolve(page(query)).then(
+    (answer) => sendPage(response, answer),
+    (error: unknown) => sendPage(response, { status: 500, body: { error: String(error) } }),
+  )
+}
+
+function sendProbeResult(response: ServerResponse, problems: readonly string[]): void {
+  response.writeHead(problems.length === 0 ? 200 : 503, { 'content-type': 'text/plain' })
+  response.end(`${problems.join('\n') || 'ok'}\n`)
 }
 
 /** Prometheus text at `/metrics`. */

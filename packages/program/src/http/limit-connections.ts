@@ -11,7 +11,8 @@ export function limitConnections(server: Server, max: number): void {
     socket.once('close', () => sourceBySocket.delete(socket))
     if (sourceBySocket.size <= max) return
     const bySource = Map.groupBy(sourceBySocket.keys(), (socket) => sourceBySocket.get(socket))
-    const [oldest = socket] = [...bySource.values()].reduce((a, b) => (b.length > a.length ? b : a))
+    const busiestSource = [...bySource.values()].reduce((a, b) => (b.length > a.length ? b : a))
+    const [oldest = socket] = busiestSource
     sourceBySocket.delete(oldest)
     oldest.destroy()
   })

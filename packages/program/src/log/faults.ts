@@ -21,7 +21,7 @@ interface Fault {
 }
 
 /**
- * A log for repeated attempts. A repeated line is left out until it has not come for a while. The end of a repeated line is a line too:
+ * Wraps a log so that a line that keeps recurring is printed only once. When it stops recurring, a second line says so:
  *
  *     warn  not joined     {address: '192.0.2.12'}
  *     info  fault is over  {fault: 'not joined', address: '192.0.2.12', times: 240, seconds: 1200}

@@ -24,12 +24,19 @@ const ECDSA_WITH_SHA256 = Buffer.from('300a06082a8648ce3d040302', 'hex') // RFC 
 const COMMON_NAME = Buffer.from('0603550403', 'hex') // 2.5.4.3
 const SUBJECT_ALT_NAME = Buffer.from('0603551d11', 'hex') // 2.5.29.17
 
-const der = (tag: number, ...parts: readonly Uint8Array[]): Buffer => {
+/** Encodes one DER value: its tag, its length and its content. */
+function der(tag: number, ...parts: readonly Uint8Array[]): Buffer {
   const body = Buffer.concat(parts)
-  const n = body.length
-  const length = n < 0x80 ? [n] : n < 0x100 ? [0x81, n] : [0x82, n >> 8, n & 0xff]
-  return Buffer.concat([Buffer.from([tag, ...length]), body])
+  return Buffer.concat([Buffer.from([tag, ...derLength(body.length)]), body])
 }
+
+/** From 128 on, a length is preceded by 0x80 plus the number of its bytes. */
+function derLength(length: number): readonly number[] {
+  if (length < 0x80) return [length]
+  if (length < 0x100) return [0x81, length]
+  return [0x82, length >> 8, length & 0xff]
+}
+
 const derTime = (ms: number) => der(GENERALIZED_TIME, Buffer.from(`${new Date(ms).toISOString().replace(/[-:T]|\.\d+/g, '')}`))
 const derBitString = (bytes: Uint8Array) => der(BIT_STRING, Buffer.from([0]), bytes)
 

@@ -103,7 +103,7 @@ function resolveValues<F extends Readonly<Record<string, Flag<unknown>>>>(
   for (const [name, flag] of Object.entries(flags)) {
     const fromArgs = options[toCamelCase(name)]
     const fromEnv = flag.env === undefined || env[flag.env] === '' ? undefined : env[flag.env]
-    const rawValue = fromArgs === true ? 'true' : fromArgs === undefined ? fromEnv : String(fromArgs)
+    const rawValue = fromArgs === undefined ? fromEnv : String(fromArgs)
     if (rawValue === undefined) {
       values[name] = flag.default
       continue
