@@ -10,7 +10,7 @@ import { type RestoreTarget, restoreSaved } from '../../packages/cli/src/command
 import type { RestoreReport } from '../../packages/cli/src/commands/backup/restore-report.ts'
 import { factsAfter } from '../../packages/cli/src/commands/backup/restored-facts.ts'
 import { atNextVersion } from '../../packages/folder/src/state/perform.ts'
-import { mergePatch, seconds } from '../../packages/kinds/src/plain.ts'
+import { mergePatch, toMetaTime } from '../../packages/kinds/src/plain.ts'
 import type { Saved } from '../../packages/kube/src/backup-port.ts'
 import { answered } from '../../packages/kube/src/client/failure.ts'
 import { type HttpRequest, netBoxClient, type SendHttp } from '../../packages/netbox/src/client.ts'
@@ -166,7 +166,7 @@ export function answerFromFolder({ method, path, body }: ApiRequest, { folder, c
     return { ok: true, body }
   }
   if (claim !== undefined) return answered(409, { reason: 'AlreadyExists' }, undefined)
-  const metadata = { uid: `restored-${name}-${clock.now()}`, resourceVersion: '1', creationTimestamp: seconds(clock.now()) }
+  const metadata = { uid: `restored-${name}-${clock.now()}`, resourceVersion: '1', creationTimestamp: toMetaTime(clock.now()) }
   if (body.kind === 'AddressClaim') folder.writeState(claimFile, mergePatch(body, { metadata }))
   else folder.write(`${body.kind === 'IPAddressPool' ? 'pool-' : ''}${name}.yaml`, JSON.stringify(body))
   return { ok: true, body }

@@ -3,13 +3,13 @@ import { DELIBERATE_MS } from '@clarion/core'
 import {
   boolean,
   COMMON_FLAGS,
+  checkFlagCombination,
   type Flag,
   integer,
   oneOf,
   type ParsedValues,
   parseFlags,
   text,
-  together,
   type ValuesOf,
 } from '@clarion/program'
 import { AUTHORITY_LIFE_MS, LEAF_LIFE_MS } from './certificates/rules/next-step.ts'
@@ -114,4 +114,5 @@ export const controllerFlags = (
   version: string,
   argv: readonly string[],
   env: NodeJS.ProcessEnv,
-): ParsedValues<ControllerFlags> => together('controller', parseFlags('controller', version, CONTROLLER_FLAGS, argv, env))
+): ParsedValues<ControllerFlags> =>
+  checkFlagCombination('controller', parseFlags('controller', version, CONTROLLER_FLAGS, argv, env))

@@ -2,7 +2,7 @@
 import { randomUUID } from 'node:crypto'
 import { hostname } from 'node:os'
 import { aborted } from 'node:util'
-import { createLog, lastingLog, namespaceOr, systemClock, VERSION } from '@clarion/program'
+import { createLog, deduplicatingLog, namespaceOr, systemClock, VERSION } from '@clarion/program'
 import type { ControllerHost } from './context.ts'
 import type { ControllerFlags } from './flags.ts'
 import { controllerMetrics } from './metrics.ts'
@@ -51,7 +51,7 @@ export function createProgram(flags: ControllerFlags, machine: Machine, stop: Ab
   return {
     ...machine,
     flags,
-    lasting: lastingLog(log, clock),
+    lasting: deduplicatingLog(log, clock),
     stopped: aborted(stop, stop),
     use(part) {
       parts.push(part)

@@ -98,7 +98,7 @@ export {
 } from './announce/speaker-state.ts'
 export { sameEntry, sameNames, type TableDelta, type TableEntry } from './announce/table-entry.ts'
 export {
-  few,
+  joinFirstFew,
   type OwnFault,
   ownFault,
   readUnanswered,

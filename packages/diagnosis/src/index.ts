@@ -18,7 +18,7 @@ export { readObjects } from '@clarion/kube'
 export { isFaulty } from './checks/cluster/sessions.ts'
 export { isProblem, note } from './checks/finding.ts'
 export { URGENCIES } from './checks/row.ts'
-export { arrangeByCause, type FindingLine, type Found, runChecks } from './checks/run-checks.ts'
+export { arrangeByCause, type CheckFinding, type FindingLine, runChecks } from './checks/run-checks.ts'
 export { estimateMemoryMib } from './checks/settings/limits.ts'
 export { CHECKS } from './checks/table.ts'
 export { reachPorts } from './cluster/ask-speakers.ts'
@@ -31,7 +31,7 @@ export {
   findContextNamespace,
   findForbidden,
   type KindsToRead,
-  NEEDED,
+  REQUIRED_KINDS,
   readFiles,
   whyUnread,
 } from './cluster/connection.ts'
@@ -87,9 +87,9 @@ export { predictNodeFailures } from './prediction/predict.ts'
 export {
   type AddressRow,
   type Count,
+  describePoolUsers,
   describeRow,
   listReservedFor,
-  listTeams,
   rangeText,
   renderHeldRelease,
   shortCount,

@@ -4,7 +4,7 @@
  */
 import { countOf } from '@clarion/ui'
 import { isProblem } from './checks/finding.ts'
-import { type FindingLine, type Found, mergeIntoLines, writeLines } from './checks/run-checks.ts'
+import { type CheckFinding, type FindingLine, mergeIntoLines, writeLines } from './checks/run-checks.ts'
 import { CHECKS } from './checks/table.ts'
 import { ifRead } from './cluster/reading.ts'
 import { nameSome } from './cluster/speaker-answers.ts'
@@ -54,20 +54,20 @@ function failUnannounced({ service, verdict: known }: Explanation): Attempt {
 }
 
 /** Classifies the test connections. If another check explains a result, its message replaces the guess at the fault's place. */
-export function listAttempts({ sample }: Pick<Evidence, 'sample'>, found: readonly Found[]): readonly Attempt[] {
+export function listAttempts({ sample }: Pick<Evidence, 'sample'>, found: readonly CheckFinding[]): readonly Attempt[] {
   return (ifRead(sample)?.trials ?? []).map((trial) => {
     const cause = found.find(({ kind, name }) => kind === 'connect' && name === trial.service.key)?.causes[0]
     return classifyTrial(trial, cause && { place: placeOf(cause), message: describeFault(cause), remedy: cause.remedy })
   })
 }
 
-function placeOf({ kind, why }: Found): KnownFault['place'] {
+function placeOf({ kind, why }: CheckFinding): KnownFault['place'] {
   if (kind === 'lost-pods') return 'Node'
   return why === 'NoEndpoints' ? 'Pod' : 'Way'
 }
 
 /** Words a finding for a report about one Service. A finding about that Service omits its name, unless it has a named reason. */
-export const describeFault = (finding: Found): string =>
+export const describeFault = (finding: CheckFinding): string =>
   finding.is === 'service' && !finding.why ? finding.message : (mergeIntoLines([finding])[0]?.message ?? '')
 
 /** The result of `doctor`. `-o json` prints it. */
@@ -87,7 +87,7 @@ export interface Examination {
  * MAX_TRIED.
  */
 export function evaluateInstallation(
-  found: readonly Found[],
+  found: readonly CheckFinding[],
   connections: readonly Attempt[],
   announced?: readonly string[],
   beyondLimit = 0,
@@ -133,7 +133,7 @@ function evaluateConnections(
  * Adds the doubts that checks have raised (`Row.doubt`). A reader may stop after the first sentence, so a failure comes first,
  * then the doubts, and then the limits of the test.
  */
-function addDoubts(verdict: Verdict, found: readonly Found[]): Verdict {
+function addDoubts(verdict: Verdict, found: readonly CheckFinding[]): Verdict {
   const byKind = Map.groupBy(
     found.filter(({ name }) => name !== undefined),
     ({ kind }) => kind,

@@ -4,8 +4,8 @@ import type { Change, FollowedFacts } from '@clarion/cluster'
 import { systemClock } from '@clarion/program/clock'
 import { FolderFacts } from './folder-facts.ts'
 import type { FolderOptions } from './folder-options.ts'
-import { readingOf } from './read-folder.ts'
-import { counts, isStateFile, isYamlName } from './state/state-files.ts'
+import { manifestFilterOf } from './read-folder.ts'
+import { isPartOfFacts, isStateFile, isYamlName } from './state/state-files.ts'
 import { Tree } from './tree.ts'
 import { Debouncer, MANIFEST_PACE, Watches } from './watches.ts'
 
@@ -17,7 +17,7 @@ export async function followFolder(
   changed: (change: Change) => void,
 ): Promise<FollowedFacts> {
   const { path: root } = options
-  const folder = new FolderFacts(root, readingOf(options))
+  const folder = new FolderFacts(root, manifestFilterOf(options))
   const dirtyPaths = new Debouncer(systemClock, MANIFEST_PACE, (paths) => {
     // Scans are chained, so that they never overlap.
     lastScan = lastScan.then(() => readPaths(paths))
@@ -29,8 +29,8 @@ export async function followFolder(
   )
   const tree = new Tree({
     root,
-    descends: (path) => counts(path, 'controller'),
-    wants: (path) => isYamlName(path) && counts(path, 'controller'),
+    descends: (path) => isPartOfFacts(path, 'controller'),
+    wants: (path) => isYamlName(path) && isPartOfFacts(path, 'controller'),
     entered: (path) => watches.enter(path),
     left: (path) => watches.leave(path),
   })

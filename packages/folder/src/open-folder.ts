@@ -8,12 +8,12 @@ import { messageOf, StartRefused } from '@clarion/program/error-of'
 import { FolderFacts } from './folder-facts.ts'
 import type { FolderLog, FolderOptions } from './folder-options.ts'
 import type { ManifestFilter } from './manifests/read-manifest.ts'
-import { readingOf } from './read-folder.ts'
+import { manifestFilterOf } from './read-folder.ts'
 import { hasControllerRun, readDormantPeers, writeDormantPeers } from './state/dormant-peers.ts'
 import { EventLog } from './state/event-log.ts'
 import { type Lock, takeLock } from './state/lock.ts'
 import { performInFolder, poolFile } from './state/perform.ts'
-import { counts, isStateFile, isYamlName, STATE, serviceFile } from './state/state-files.ts'
+import { isPartOfFacts, isStateFile, isYamlName, STATE, serviceFile } from './state/state-files.ts'
 import { StateStore } from './state/state-store.ts'
 import { Tree, type TreeChange } from './tree.ts'
 import { Debouncer, MANIFEST_PACE, STATE_FILE_PACE, Watches } from './watches.ts'
@@ -27,7 +27,7 @@ const WRITER_NAME = /^(?:controller|speaker-[a-z0-9](?:[-a-z0-9]|\.(?=[a-z0-9]))
 export async function openFolder(options: FolderOptions): Promise<Cluster> {
   const { path: root, writer, onLog: log = () => {}, clock = systemClock, wallNow = Date.now } = options
   if (!WRITER_NAME.test(writer)) throw new StartRefused(`${JSON.stringify(writer)} is neither controller nor speaker-<node>`)
-  const filter = readingOf(options)
+  const filter = manifestFilterOf(options)
   await mustBeDirectory(root)
   const writerDirectory = join(root, STATE, writer)
   const lock = await takeLock(writerDirectory)
@@ -93,7 +93,7 @@ async function runFolder({
   wallNow,
   log,
 }: OpenFolderDeps): Promise<Cluster> {
-  const isRelevant = (path: string) => counts(path, writer)
+  const isRelevant = (path: string) => isPartOfFacts(path, writer)
   const folder = new FolderFacts(root, filter)
   const changes = new Changes(clock)
   const serial = new Serial()

@@ -2,7 +2,7 @@ import { SPEAKER_WAITS } from '@clarion/core'
 import { parseIp } from '@clarion/inet'
 import { describe, expect, test } from '@jest/globals'
 import { KINDS } from './kinds.ts'
-import { eventAbout, eventAgain, eventObject, eventSubject } from './kubernetes/event.ts'
+import { eventAbout, eventKey, eventObject, repeatedEventPatch } from './kubernetes/event.ts'
 import { statusPatch } from './kubernetes/service.ts'
 import { configurationStateObject, configurationStateSchema, viewSpeakerReport } from './metallb/configuration-state.ts'
 import { poolStatusPatch } from './metallb/ip-address-pool.ts'
@@ -79,7 +79,7 @@ describe('an event', () => {
     const operator = { do: 'record-operator-event', type: 'Warning', reason: 'MassReleaseHeld', message: 'held' } as const
     expect(eventAbout(operator, 'lb')).toMatchObject({ kind: 'ConfigurationState', namespace: 'lb', name: 'controller' })
   })
-  test('repeated is counted', () => expect(eventAgain(4, NOW)).toEqual({ count: 5, lastTimestamp: SECONDS }))
+  test('repeated is counted', () => expect(repeatedEventPatch(4, NOW)).toEqual({ count: 5, lastTimestamp: SECONDS }))
   test('with any difference is another event', () => {
     const others = [
       { ...tell, uid: 'u2' },
@@ -87,7 +87,7 @@ describe('an event', () => {
       { ...tell, message: 'x' },
       { ...tell, type: 'Warning' as const },
     ]
-    expect(new Set([tell, ...others].map(eventSubject)).size).toBe(5)
+    expect(new Set([tell, ...others].map(eventKey)).size).toBe(5)
   })
   test('a message that is too long for the server is cut', () => {
     expect(String(eventObject({ ...tell, message: 'x'.repeat(5000) }, about, NOW).message)).toHaveLength(1024)

@@ -53,6 +53,6 @@ export function labelValue(name: string, hash: (text: string) => string): string
 }
 
 /** Formats milliseconds since the epoch as a metav1.Time: RFC 3339 with whole seconds. */
-export function seconds(now: number): string {
+export function toMetaTime(now: number): string {
   return new Date(now).toISOString().replace(/\.\d{3}Z$/, 'Z')
 }

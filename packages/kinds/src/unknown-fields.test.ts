@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals'
 import { parse } from 'yaml'
-import { unknownIn } from './unknown-fields.ts'
+import { manifestWarnings } from './unknown-fields.ts'
 
 test.each([
   [
@@ -86,7 +86,7 @@ test.each([
     `Service/a: annotation ${theirs} has no effect: Clarion reads ${ours}`,
   ]),
 ])('%s', (text, message) => {
-  const [only, ...more] = unknownIn(parse(text))
+  const [only, ...more] = manifestWarnings(parse(text))
   expect(only).toContain(message)
   expect(only).toMatch(message.includes('did you mean') ? /\?$/ : /[^?]$/)
   expect(more).toEqual([])
@@ -108,7 +108,7 @@ test.each([
   '{replicas: 2}',
   'text',
 ])('nothing is unknown in %s', (text) => {
-  expect(unknownIn(parse(text))).toEqual([])
+  expect(manifestWarnings(parse(text))).toEqual([])
 })
 
 test.each([
@@ -124,13 +124,13 @@ test.each([
 ])('a Service is named if %s becomes %s', (right, wrong, message) => {
   const text =
     '{apiVersion: v1, kind: Service, metadata: {name: a, annotations: {metallb.io/address-pool: b}}, spec: {ports: [{port: 80}]}}'
-  expect(unknownIn(parse(text))).toEqual([])
-  expect(unknownIn(parse(text.replace(right, wrong)))).toEqual([expect.stringContaining(message)])
+  expect(manifestWarnings(parse(text))).toEqual([])
+  expect(manifestWarnings(parse(text.replace(right, wrong)))).toEqual([expect.stringContaining(message)])
 })
 
 test('a passwordSecret causes a warning only if it names another namespace than that of its peer', () => {
   const warningsFor = (passwordSecret: Readonly<Record<string, string>>) =>
-    unknownIn({
+    manifestWarnings({
       apiVersion: 'metallb.io/v1beta2',
       kind: 'BGPPeer',
       metadata: { name: 'tor', namespace: 'lb' },

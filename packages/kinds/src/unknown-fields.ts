@@ -17,7 +17,7 @@ const METALLB_OPERATOR_KIND = 'MetalLB'
 const MAX_UNKNOWN_FIELDS = 10
 
 /** Returns the warnings about one object, each beginning with `Kind/name`. */
-export function unknownIn(object: Plain): readonly string[] {
+export function manifestWarnings(object: Plain): readonly string[] {
   const kind = textAt(object, 'kind') ?? ''
   const name = textAt(object, 'metadata', 'name') ?? ''
   return findWarnings(object, kind).map((warning) => `${kind}/${name}: ${warning}`)

@@ -14,8 +14,8 @@ import {
   readLostNodes,
   SERVICE_OF_SLICE,
   SPEAKER_LABELS,
-  seconds,
   speakerOfState,
+  toMetaTime,
 } from '@clarion/kinds'
 import { healthLine } from './api-cluster.ts'
 import { outcomeOf } from './client/failure.ts'
@@ -106,7 +106,7 @@ export class ApiMarkingPort implements MarkingPort {
 
   async mark(pod: PodRef, message: string): Promise<Outcome> {
     const { client, wallNow } = this.#options
-    const ready = { type: 'Ready', status: 'False', reason: REASON, message, lastTransitionTime: seconds(wallNow()) }
+    const ready = { type: 'Ready', status: 'False', reason: REASON, message, lastTransitionTime: toMetaTime(wallNow()) }
     const answer = await client.request({
       method: 'PATCH',
       path: `${pathOf('Pod', pod.namespace)}/${encodeURIComponent(pod.name)}/status`,

@@ -3,6 +3,7 @@ import { type Ip, parseIp } from '@clarion/inet'
 import {
   boolean,
   COMMON_FLAGS,
+  checkFlagCombination,
   type Flag,
   FlagRefused,
   integer,
@@ -10,7 +11,6 @@ import {
   type ParsedValues,
   parseFlags,
   text,
-  together,
   type ValuesOf,
   withoutEffect,
 } from '@clarion/program'
@@ -186,7 +186,7 @@ const renameMetalLBFlag = (word: string): string => word.replace(/^--?gratuitous
 
 /** Parses the command line and the environment. Returns the flags, or a text to print and an exit code, as for an invalid flag. */
 export function speakerFlags(version: string, argv: readonly string[], env: NodeJS.ProcessEnv): ParsedValues<SpeakerFlags> {
-  const parsed = together('speaker', parseFlags('speaker', version, SPEAKER_FLAGS, argv.map(renameMetalLBFlag), env))
+  const parsed = checkFlagCombination('speaker', parseFlags('speaker', version, SPEAKER_FLAGS, argv.map(renameMetalLBFlag), env))
   if ('exit' in parsed || parsed.values['node-name'] !== '') return parsed
   return { exit: 2, text: 'speaker: flag --node-name (or METALLB_NODE_NAME) is required' }
 }

@@ -14,7 +14,7 @@ export interface View {
   /** Says whether the cluster is watched, polled or unreachable. */
   readonly pace: 'live' | 'every 10 s' | 'not live'
   readonly verdict: Verdict
-  readonly needs: readonly Need[]
+  readonly needs: readonly AttentionItem[]
   readonly moves: readonly MoveRow[]
   /** Moves before this time may be missing from `moves`. It is null if no speaker reports its moves. */
   readonly movesSince: string | null
@@ -74,7 +74,7 @@ export interface PagedTable extends Pick<Table, 'title' | 'rows'> {
 }
 
 /** An entry of "Needs attention" stands for all things with the same reason and remedy. */
-export interface Need {
+export interface AttentionItem {
   readonly names: readonly Cell[]
   /** The number of affected objects beyond those in `names`. */
   readonly others: number
@@ -195,7 +195,7 @@ export interface SessionCount {
 export interface Details {
   readonly title: string
   readonly notes: readonly string[]
-  readonly needs: readonly Need[]
+  readonly needs: readonly AttentionItem[]
   readonly pools: readonly PoolRow[]
   readonly tables: readonly PagedTable[]
   /** The command that prints the same in a terminal. */

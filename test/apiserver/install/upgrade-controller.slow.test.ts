@@ -6,7 +6,7 @@ import { NAMESPACE } from '@clarion/lab/cluster/manifests'
 import { earlierRelease, whyNoRelease } from '@clarion/lab/cluster/release'
 import { nodeProgram, start } from '@clarion/lab/machine/processes'
 import { BACKUP } from '../../../packages/kinds/src/clarion/backup.ts'
-import { type PlainObject, seconds, textAt } from '../../../packages/kinds/src/plain.ts'
+import { type PlainObject, textAt, toMetaTime } from '../../../packages/kinds/src/plain.ts'
 import { upheavals } from '../allocation/assignments.ts'
 import { asRestored, loseEverything, nameOf, RESERVATIONS_AT, saveBackup } from '../allocation/backup.ts'
 import { CLAIMS_AT, MERGE, SERVICES_AT } from '../support/lane.ts'
@@ -47,10 +47,10 @@ test('0.4 and this release run on each other’s objects, and a backup of 0.4 re
   await lane.admin('PATCH', `${POOLS_AT}/web`, { metadata: { annotations: { 'clarion.dev/rest-released': '1h' } } }, MERGE)
   const spec = { mode: 'Static', fromPool: { pool: 'web', ipv4: 1 }, allow: [{ namespaces: ['default'] }] }
   await lane.admin('POST', RESERVATIONS_AT, { apiVersion: OURS, kind: 'AddressReservation', metadata: { name: 'vip' }, spec })
-  const until = seconds(Date.now() + 3_600_000)
+  const until = toMetaTime(Date.now() + 3_600_000)
   const status = {
     phase: 'Resting',
-    since: seconds(Date.now()),
+    since: toMetaTime(Date.now()),
     restsUntil: until,
     restingFor: { namespace: 'default', name: 'late' },
     restored: true,

@@ -72,8 +72,8 @@ export async function watchOwners(options: CommonOptions, write: (text: string) 
   }
 }
 
-function listClusterNotes({ away, unread, facts, installation }: LiveConnection): readonly string[] {
-  if (away !== undefined) return [away]
+function listClusterNotes({ whyUnreachable, unread, facts, installation }: LiveConnection): readonly string[] {
+  if (whyUnreachable !== undefined) return [whyUnreachable]
   const isNeeded = (kind: string) => ['Service', 'Pod', 'ServiceL2Status'].includes(kind)
   const failures = [...unread.values()].filter((failure) => isNeeded(failure.unread) || failure.why === 'Unavailable')
   return [

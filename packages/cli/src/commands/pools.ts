@@ -3,7 +3,7 @@ import { compareIps, type PoolPlan, type Stretch } from '@clarion/core'
 import {
   type AddressRow,
   type Count,
-  listTeams,
+  describePoolUsers,
   type PoolSurvey,
   type Reason,
   renderHeldRelease,
@@ -85,7 +85,7 @@ function reportPool({ view: pool, ranges, counts }: PoolPlan): PoolReport {
     ranges: pool.written,
     autoAssign: pool.autoAssign,
     pinned: pool.allocation !== undefined,
-    for: listTeams(pool),
+    for: describePoolUsers(pool),
     families: Array.from(counts, ([family, count]) => {
       const size = Object.values(count).reduce((sum, n) => sum + n)
       const reserved = count.reserved + count.excluded

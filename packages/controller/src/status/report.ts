@@ -15,7 +15,7 @@ import {
   releaseHoldMessage,
   type ServiceKey,
 } from '@clarion/core'
-import { type Clock, type Log, standingFaults } from '@clarion/program'
+import { type Clock, type Log, trackFaults } from '@clarion/program'
 import type { AllocatorReport } from '../allocation/deps.ts'
 import type { LeaderView } from '../leader/leader.ts'
 import type { ControllerMetrics } from '../metrics.ts'
@@ -58,11 +58,11 @@ export function createReport({ log, lasting, metrics, clock, lead, perform }: Re
   let kept: string | undefined
   let refusedWrites: ReadonlyMap<ServiceKey, string> | undefined
   let blockedNodes: readonly string[] = []
-  const reportRefused = standingFaults<ConfigFault>((fault) =>
+  const reportRefused = trackFaults<ConfigFault>((fault) =>
     log.error('configuration refused', { ...fieldsOf(fault), event: 'configStale' }),
   )
   // A missing advertisement is only info, because every new pool lacks one for a moment. If that lasts, its Services get a condition.
-  const reportWarnings = standingFaults<ConfigFault>((fault) =>
+  const reportWarnings = trackFaults<ConfigFault>((fault) =>
     log[fault.fault === 'PoolNotAdvertised' ? 'info' : 'warn']('configuration warning', fieldsOf(fault)),
   )
 
@@ -198,7 +198,7 @@ export function createReport({ log, lasting, metrics, clock, lead, perform }: Re
       if (!isRefusal({ why, message }))
         lasting.warn('write failed, will retry', { effect: effect.do, reason: why, error: message })
     },
-    reserving: standingFaults((fault) => log.error('reservation or quota refused', { ...fault, error: fault.message })),
+    reserving: trackFaults((fault) => log.error('reservation or quota refused', { ...fault, error: fault.message })),
     unreserved(reservation, held) {
       const examples = held.slice(0, 10).map(({ ip, by }) => `${ip} (${by})`)
       const more = held.length > examples.length ? ` and ${held.length - examples.length} more` : ''
@@ -206,7 +206,7 @@ export function createReport({ log, lasting, metrics, clock, lead, perform }: Re
       log.warn('reservation deleted', { event: 'ReservationDeleted', reservation, held: held.length, error: message })
       recordEvent('Warning', 'ReservationDeleted', message)
     },
-    faults: standingFaults(({ fault, where, message }) => log.error('object refused', { fault, where, error: message })),
+    faults: trackFaults(({ fault, where, message }) => log.error('object refused', { fault, where, error: message })),
     counted: poolStatus.changed,
     stop: poolStatus.stop,
   }

@@ -157,7 +157,7 @@ function ofNodes(nodes: readonly NodeFault[]): Unanswered {
   const parts = byReason.map(([why, faults]) => {
     const names = faults.map(({ node }) => node)
     const details = faults.flatMap(({ interfaces = [], machines = [] }) => [...interfaces, ...machines])
-    return `${few(names, ', ')}: ${OF_NODE[why][0]}${details.length === 0 ? '' : `: ${few(details, ', ')}`}`
+    return `${joinFirstFew(names, ', ')}: ${OF_NODE[why][0]}${details.length === 0 ? '' : `: ${joinFirstFew(details, ', ')}`}`
   })
   const [only] = byReason
   if (only === undefined) return ofService('NoCandidate')
@@ -196,7 +196,7 @@ export function readUnanswered(text: string): UnansweredWords | undefined {
 const MAX_NAMES = 16 // keeps a message readable
 
 /** Joins the first MAX_NAMES words, and adds how many were left out. */
-export function few(words: readonly string[], between: string): string {
+export function joinFirstFew(words: readonly string[], between: string): string {
   const more = words.length - MAX_NAMES
   return more <= 0 ? words.join(between) : `${words.slice(0, MAX_NAMES).join(between)} and ${more} more`
 }

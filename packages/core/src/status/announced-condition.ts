@@ -18,7 +18,7 @@
 
 import { familyOf } from '@clarion/inet'
 import type { Coverage } from '../announce/coverage.ts'
-import { few, readUnanswered, type UnansweredWords, unansweredBecause, unansweredText } from '../announce/unanswered.ts'
+import { joinFirstFew, readUnanswered, type UnansweredWords, unansweredBecause, unansweredText } from '../announce/unanswered.ts'
 import { ANNOUNCED, isSameCondition } from '../conditions.ts'
 import type { RemoveCondition, WriteCondition } from '../effects.ts'
 import { type AnnouncingNode, type ConditionView, type EndpointView, isOurs, type ServiceView } from '../facts.ts'
@@ -92,7 +92,7 @@ export function announcedCondition(
   // From here on, at least one protocol announces the Service.
   const protocols = [
     byLayer2.status === 'True' ? byLayer2.message : [],
-    'sentTo' in reach ? SENT_BY_BGP + few(reach.sentTo, ', ') : [],
+    'sentTo' in reach ? SENT_BY_BGP + joinFirstFew(reach.sentTo, ', ') : [],
   ]
   const unsent = isOnlyRouted && 'sentTo' in reach ? (reach.unsent ?? []) : []
   // These warnings come first in the message, because earlier releases take all that follows SENT_BY_BGP for names of peers.
@@ -130,8 +130,8 @@ function layer2Condition(
   }
   const heard = sorted.filter(({ node }) => !isDown(node)).map(describeReport)
   if (heard.length > 0)
-    return { status: 'True', reason: 'Announced', message: `announced${protocol(ips)} from ${few(heard, '; from ')}` }
-  const last = `announced last from ${few(sorted.map(describeReport), '; from ')}`
+    return { status: 'True', reason: 'Announced', message: `announced${protocol(ips)} from ${joinFirstFew(heard, '; from ')}` }
+  const last = `announced last from ${joinFirstFew(sorted.map(describeReport), '; from ')}`
   return { status: 'Unknown', reason: 'NodeNotReady', message: `${last}, which is not ready any more and may still answer` }
 }
 
@@ -176,8 +176,8 @@ function explainSilence(
 function describeCoverage({ pool, advertisements, others }: Coverage): string {
   return [
     `pool ${pool}`,
-    ...(advertisements.length > 0 ? [`${few(advertisements, ', ')} covers it`] : []),
-    ...(others.length > 0 ? [`${few(others, ', ')} covers it, and does not select the Service`] : []),
+    ...(advertisements.length > 0 ? [`${joinFirstFew(advertisements, ', ')} covers it`] : []),
+    ...(others.length > 0 ? [`${joinFirstFew(others, ', ')} covers it, and does not select the Service`] : []),
   ].join('; ')
 }
 
@@ -191,7 +191,7 @@ const NO_SPEAKER = unansweredText({
 const protocol = (ips: ServiceView['ips']): string => (ips.every((ip) => familyOf(ip) === 'ipv6') ? ' by NDP' : '')
 
 function describeReport({ node, interfaces = [], lastMove, unanswered }: AnnouncingNode): string {
-  const at = interfaces.length === 0 ? `node ${node}` : `node ${node} on ${few([...interfaces].sort(), ', ')}`
+  const at = interfaces.length === 0 ? `node ${node}` : `node ${node} on ${joinFirstFew([...interfaces].sort(), ', ')}`
   const remarks = [lastMove, unanswered].flatMap((remark) => (remark === undefined ? [] : ` (${remark})`))
   return at + remarks.join('')
 }

@@ -16,35 +16,35 @@ import { type Finding, isProblem, note, skipped } from './finding.ts'
 import { CHECKS, type CheckKind } from './table.ts'
 
 /** A finding, with the row of table.ts that produced it (`kind`) and its causes. */
-export interface Found extends Finding {
+export interface CheckFinding extends Finding {
   readonly kind: CheckKind
   /** The root problems that explain this finding. They have no cause themselves. */
-  readonly causes: readonly Found[]
+  readonly causes: readonly CheckFinding[]
 }
 
 /** The problems of one row. */
 interface Problems {
-  readonly all: readonly Found[]
-  readonly byName: ReadonlyMap<string | undefined, readonly Found[]>
+  readonly all: readonly CheckFinding[]
+  readonly byName: ReadonlyMap<string | undefined, readonly CheckFinding[]>
 }
 
 const isObservedFailure = (finding: Finding, kind: CheckKind): boolean => isProblem(finding) && CHECKS[kind].isSeen === true
 
-export function runChecks(evidence: Evidence, { onlyLocal = false } = {}): readonly Found[] {
+export function runChecks(evidence: Evidence, { onlyLocal = false } = {}): readonly CheckFinding[] {
   const findings = findWithCauses(evidence, onlyLocal)
   const rootCauses = new Set(findings.flatMap(({ causes }) => causes))
-  const isUnproven = (finding: Found): boolean =>
+  const isUnproven = (finding: CheckFinding): boolean =>
     isProblem(finding) && !isObservedFailure(finding, finding.kind) && !rootCauses.has(finding)
   return findings.map((finding) => (isUnproven(finding) ? { ...finding, level: 'warning' } : finding))
 }
 
-function findWithCauses(evidence: Evidence, onlyLocal: boolean): readonly Found[] {
+function findWithCauses(evidence: Evidence, onlyLocal: boolean): readonly CheckFinding[] {
   const problems = new Map<string, Problems>()
   const failedChecks = new Set<string>()
   const kinds = (Object.keys(CHECKS) as CheckKind[]).filter((kind) => !onlyLocal || CHECKS[kind].isLocal)
   return kinds.flatMap((kind) => {
     const { check, find, needs, otherwise } = CHECKS[kind]
-    const addKindAndCauses = (finding: Finding): Found => ({
+    const addKindAndCauses = (finding: Finding): CheckFinding => ({
       ...finding,
       kind,
       causes: findCauses(finding, kind, problems, evidence),
@@ -73,7 +73,7 @@ function findCauses(
   kind: CheckKind,
   problems: ReadonlyMap<string, Problems>,
   evidence: Evidence,
-): readonly Found[] {
+): readonly CheckFinding[] {
   const isRemark = finding.name === undefined && finding.remedy === null
   if (isRemark || finding.level === 'skipped') return []
   for (const [earlier, explains] of Object.entries(CHECKS[kind].causes ?? {})) {
@@ -90,7 +90,7 @@ function findCauses(
 }
 
 /** Groups the findings by their row, in the order for printing: a group with a cause follows the group of that cause. */
-export function arrangeByCause(findings: readonly Found[]): readonly (readonly Found[])[] {
+export function arrangeByCause(findings: readonly CheckFinding[]): readonly (readonly CheckFinding[])[] {
   const byCause = Map.groupBy(findings, ({ causes }) => causes[0]?.kind)
   const groupUnder = (cause?: CheckKind) => Map.groupBy(byCause.get(cause) ?? [], ({ kind }) => kind)
   return [...groupUnder()].flatMap(([kind, own]) => [own, ...groupUnder(kind).values()])
@@ -103,10 +103,11 @@ export interface FindingLine extends Pick<Finding, 'level' | 'message' | 'remedy
   readonly cause?: string
 }
 
-export const writeLines = (findings: readonly Found[]): readonly FindingLine[] => arrangeByCause(findings).flatMap(mergeIntoLines)
+export const writeLines = (findings: readonly CheckFinding[]): readonly FindingLine[] =>
+  arrangeByCause(findings).flatMap(mergeIntoLines)
 
-function groupAlike(findings: readonly Found[]): readonly (readonly Found[])[] {
-  const likenessOf = ({ kind, level, causes, likeness, line, state, message, remedy }: Found): string => {
+function groupAlike(findings: readonly CheckFinding[]): readonly (readonly CheckFinding[])[] {
+  const likenessOf = ({ kind, level, causes, likeness, line, state, message, remedy }: CheckFinding): string => {
     // Under a cause, neither the level nor the fix is printed, so they do not separate lines.
     if (causes.length > 0) return `${kind} hence ${state ?? message}`
     return `${kind} ${level} ${likeness ?? line ?? [state, message, remedy]}`
@@ -115,7 +116,7 @@ function groupAlike(findings: readonly Found[]): readonly (readonly Found[])[] {
 }
 
 /** Findings with the same words become one line, which names their subjects. */
-export function mergeIntoLines(findings: readonly Found[]): readonly FindingLine[] {
+export function mergeIntoLines(findings: readonly CheckFinding[]): readonly FindingLine[] {
   return groupAlike(findings).flatMap((alike) => {
     const names = [...new Set(alike.flatMap(({ name }) => name ?? []))]
     return alike.slice(0, 1).map((first) => writeLine(first, names))
@@ -123,7 +124,7 @@ export function mergeIntoLines(findings: readonly Found[]): readonly FindingLine
 }
 
 function writeLine(
-  { kind, level, causes: [cause], state, why, line, message, remedy }: Found,
+  { kind, level, causes: [cause], state, why, line, message, remedy }: CheckFinding,
   names: readonly string[],
 ): FindingLine {
   const { check } = CHECKS[kind]

@@ -4,7 +4,7 @@ import { stat } from 'node:fs/promises'
 import type { ClusterFacts, Unread } from '@clarion/cluster'
 import { type LeaseView, leaseName, type SpeakerPodView } from '@clarion/core'
 import { objectsOf, readManifests, readSources, type Sources } from '@clarion/folder'
-import { isBgpKind, isPlainObject, OPTIONAL_KINDS, unknownIn, type WatchedKind } from '@clarion/kinds'
+import { isBgpKind, isPlainObject, manifestWarnings, OPTIONAL_KINDS, type WatchedKind } from '@clarion/kinds'
 import { type ApiClient, connectApi, leasePort, NoKubeconfig, readApi } from '@clarion/kube'
 import { CommandRefused, VERSION } from '@clarion/program'
 import { reachByForward, reachBySockets, reachLocalSpeaker, type SpeakerAccess } from './ask-speakers.ts'
@@ -34,7 +34,7 @@ export interface ClusterConnection extends SpeakerAccess {
 }
 
 /** The kinds from which the controller decides. If one cannot be listed, no Service's IP can be explained. */
-export const NEEDED: readonly WatchedKind[] = [
+export const REQUIRED_KINDS: readonly WatchedKind[] = [
   'Service',
   'IPAddressPool',
   'L2Advertisement',
@@ -47,12 +47,12 @@ const ANNOUNCEMENT_KINDS: readonly WatchedKind[] = ['EndpointSlice', 'Node', 'Po
 /** The kinds that describe the cluster's own networks, which a pool should not overlap. */
 const CLUSTER_NETWORK_KINDS: readonly WatchedKind[] = ['ServiceCIDR']
 /** The kinds that `connectCluster` lists for every command. */
-export const COMMON_KINDS = [...NEEDED, ...ANNOUNCEMENT_KINDS, ...CLUSTER_NETWORK_KINDS]
+export const COMMON_KINDS = [...REQUIRED_KINDS, ...ANNOUNCEMENT_KINDS, ...CLUSTER_NETWORK_KINDS]
 const LEASE_TIMEOUT_MS = 30_000
 
 /** Returns a needed kind that the user may not list. */
 export const findForbidden = ({ unread }: ClusterConnection): Unread | undefined =>
-  NEEDED.map((kind) => unread.get(kind)).find((failure) => failure?.why === 'Forbidden')
+  REQUIRED_KINDS.map((kind) => unread.get(kind)).find((failure) => failure?.why === 'Forbidden')
 
 /**
  * Returns the namespace that kubectl takes if none is named. In a pod that is the pod's own, except in Clarion's namespace: a person who
@@ -94,7 +94,7 @@ export async function locateInFolder(path: string, options: ClusterOptions): Pro
 /** Lists the unknown kinds and fields in a folder. Services are left out, because each ServiceView reports its own. */
 async function unknownNamesIn(path: string): Promise<readonly string[]> {
   const { objects } = objectsOf(await readFiles([path]))
-  return objects.filter((object) => !(isPlainObject(object) && object.kind === 'Service')).flatMap(unknownIn)
+  return objects.filter((object) => !(isPlainObject(object) && object.kind === 'Service')).flatMap(manifestWarnings)
 }
 
 /** Reads manifests from files and folders. The path `-` means standard input. */
@@ -160,7 +160,7 @@ async function connectApiServer(options: ClusterOptions, reading: KindsToRead): 
     ])
     const isTolerated = ({ unread: kind, why }: Unread): boolean =>
       (why === 'Missing' && optional.includes(kind)) || (why === 'Forbidden' && mayBeForbidden)
-    const missing = unread.find((failure) => NEEDED.includes(failure.unread) && !isTolerated(failure))
+    const missing = unread.find((failure) => REQUIRED_KINDS.includes(failure.unread) && !isTolerated(failure))
     if (missing !== undefined) throw new CommandRefused(whyUnread(missing, installation))
     return {
       name: 'the cluster',

@@ -28,7 +28,7 @@ export interface LiveConnection extends ClusterConnection {
   /** The kinds that are listed every 10 s, because they may not be watched. */
   readonly polled: ReadonlySet<string>
   /** Why the API server does not answer, or undefined while it does. Meanwhile `facts` keeps the last known state. */
-  readonly away: string | undefined
+  readonly whyUnreachable: string | undefined
   /** When the API server last answered, in milliseconds since the epoch. */
   readonly answeredAt?: number
 }
@@ -55,7 +55,7 @@ async function followManifests(path: string, options: ClusterOptions, onChange: 
     unknownNames: [],
     client: undefined,
     lease: undefined,
-    away: undefined,
+    whyUnreachable: undefined,
   }
 }
 
@@ -70,7 +70,7 @@ async function followApiServer(options: ClusterOptions, onChange: OnChange): Pro
     const { namespace, speakerLabels: speakerSelector, healthPort: port } = settings
     const leader = await followLease(client, settings, systemClock, () => onChange({ kind: 'health' }))
     resources.push(leader)
-    if (leader.away !== undefined) throw new CommandRefused(leader.away)
+    if (leader.whyUnreachable !== undefined) throw new CommandRefused(leader.whyUnreachable)
     const kinds = [...COMMON_KINDS, ...BGP_KINDS, 'ConfigurationState' as const]
     const watchOptions = { client, kinds, namespace, speakerSelector, backsUpServices: backsUpServices(installation) }
     const watch = await followApi(watchOptions, onChange)
@@ -92,10 +92,10 @@ async function followApiServer(options: ClusterOptions, onChange: OnChange): Pro
       get answeredAt() {
         return leader.answeredAt
       },
-      get away() {
+      get whyUnreachable() {
         // A broken watch of Services shows an outage sooner than the next request for the Lease.
         const services = watch.unread.get('Service')
-        return leader.away ?? (services?.why === 'Unavailable' ? whyUnread(services) : undefined)
+        return leader.whyUnreachable ?? (services?.why === 'Unavailable' ? whyUnread(services) : undefined)
       },
       close,
     }

@@ -37,8 +37,15 @@ test.each([
   [403, undefined],
   [404, undefined],
 ])('after the status %s the server is away: %s', async (status, message) => {
-  const { away } = await follow(() => ({ ok: false, status, reason: '', message: 'no', retryAfter: undefined, fields: [] }))
-  expect(away).toBe(message)
+  const { whyUnreachable } = await follow(() => ({
+    ok: false,
+    status,
+    reason: '',
+    message: 'no',
+    retryAfter: undefined,
+    fields: [],
+  }))
+  expect(whyUnreachable).toBe(message)
 })
 
 test('a request that never ends makes the server away, and its late answer is a return', async () => {
@@ -49,9 +56,9 @@ test('a request that never ends makes the server away, and its late answer is a 
   const followed = await followLease({ request }, { namespace: 'lb' }, clock, () => void changedAt.push(clock.now()))
   followed.onReturn = jest.fn()
   await clock.pass(60_000)
-  expect([changedAt, followed.away]).toEqual([[13_000], expect.stringContaining('does not answer')])
+  expect([changedAt, followed.whyUnreachable]).toEqual([[13_000], expect.stringContaining('does not answer')])
   late.resolve({ ok: true, body: {} })
   await clock.pass(60_000)
-  expect([changedAt.length, followed.away]).toEqual([2, undefined])
+  expect([changedAt.length, followed.whyUnreachable]).toEqual([2, undefined])
   expect(followed.onReturn).toHaveBeenCalledTimes(1)
 })

@@ -27,7 +27,7 @@ export interface FollowedLease {
   /** The Lease as last read. If it has expired, `holder` is empty. */
   lease: ClusterConnection['lease']
   /** Why the API server does not answer, or undefined while it does. */
-  away: string | undefined
+  whyUnreachable: string | undefined
   /** When the API server last answered, in milliseconds since the epoch. */
   answeredAt: number
   /** It is called when the API server answers again, after a failure or a long pause. */
@@ -35,7 +35,7 @@ export interface FollowedLease {
   close(): void
 }
 
-/** Starts polling, and resolves after the first answer or failure. `onChange` is called when the holder or `away` changes. */
+/** Starts polling, and resolves after the first answer or failure. `onChange` is called when the holder or `whyUnreachable` changes. */
 export async function followLease(
   client: Pick<ApiClient, 'request'>,
   { namespace, lbClass = '' }: Pick<Settings, 'namespace'> & Partial<Settings>,
@@ -47,7 +47,7 @@ export async function followLease(
   let cancel = () => {}
   const followed: FollowedLease = {
     lease: undefined,
-    away: undefined,
+    whyUnreachable: undefined,
     answeredAt: 0,
     close() {
       isClosed = true
@@ -57,9 +57,9 @@ export async function followLease(
   const request = async (apiRequest: ApiRequest) => {
     const answer = await client.request(apiRequest)
     // The watches may have died while this machine slept. Only the wall clock counts that time.
-    const wasAway = followed.away !== undefined || Date.now() - followed.answeredAt > READ_EVERY_MS + ANSWER_WITHIN_MS
-    followed.away = whyAway(answer)
-    if (followed.away !== undefined) return answer
+    const wasAway = followed.whyUnreachable !== undefined || Date.now() - followed.answeredAt > READ_EVERY_MS + ANSWER_WITHIN_MS
+    followed.whyUnreachable = whyAway(answer)
+    if (followed.whyUnreachable !== undefined) return answer
     followed.answeredAt = Date.now()
     if (wasAway) followed.onReturn?.()
     return answer
@@ -75,7 +75,7 @@ export async function followLease(
   async function poll(): Promise<void> {
     let before = summarize(followed)
     cancel = clock.after(OVERDUE_MS, () => {
-      followed.away ??= 'The API server does not answer, or your login has not finished.'
+      followed.whyUnreachable ??= 'The API server does not answer, or your login has not finished.'
       before = summarize(followed)
       onChange()
     })
@@ -120,7 +120,8 @@ export async function confirmLease(
   }
 }
 
-const summarize = ({ lease, away }: FollowedLease): string => `${typeof lease === 'object' ? lease.holder : lease} ${away}`
+const summarize = ({ lease, whyUnreachable }: FollowedLease): string =>
+  `${typeof lease === 'object' ? lease.holder : lease} ${whyUnreachable}`
 
 function whyAway(answer: ApiAnswer): string | undefined {
   if (answer.ok || answer.status === 403 || answer.status === 404) return undefined

@@ -3,7 +3,7 @@
 import { type Cidr, type Ip, parseCidr } from '@clarion/inet'
 import { expect, test } from '@jest/globals'
 import { checkConnections } from '../checks/connections.ts'
-import type { Found } from '../checks/run-checks.ts'
+import type { CheckFinding } from '../checks/run-checks.ts'
 import { FakeApi } from '../cluster/testing/fake-api.ts'
 import { endpointsYaml, nodeYaml, serviceYaml, testCluster } from '../cluster/testing/test-cluster.ts'
 import type { Evidence, Sample } from '../evidence/evidence.ts'
@@ -44,7 +44,7 @@ async function examine(ends: string, { port = {}, spec = {}, isLocal = false, ow
   )
   const own = [{ ip: '192.0.2.9' as Ip, subnet: parseCidr('192.0.2.0/24') as Cidr }]
   const sample: Sample = { trials: trials.map((trial) => ({ ...trial, own, vantage: 'outside' })), others: [] }
-  const found = checkConnections({ sample } as Evidence).map((one): Found => ({ ...one, kind: 'connect', causes: [] }))
+  const found = checkConnections({ sample } as Evidence).map((one): CheckFinding => ({ ...one, kind: 'connect', causes: [] }))
   const { verdict, findings } = evaluateInstallation(found, listAttempts({ sample }, found), ['shop/web'])
   return `${dials} ${verdict.outcome} ${findings[0]?.level}: ${findings[0]?.message} ${JSON.stringify(verdict)}`
 }

@@ -13,7 +13,7 @@ import {
   type SpeakerState,
   type Unmatched,
 } from '@clarion/core'
-import { type ClusterConnection, NEEDED } from '../cluster/connection.ts'
+import { type ClusterConnection, REQUIRED_KINDS } from '../cluster/connection.ts'
 import { type Decided, decideCluster, isHandled } from '../cluster/decide.ts'
 import { indexAnswering, summarizeState } from '../cluster/speaker-answers.ts'
 import { statusesOf } from '../cluster/statuses.ts'
@@ -61,7 +61,7 @@ export function listAssignments(connection: ClusterConnection, decided: Decided)
     refusals.set(key, { ...reason, ...words })
   }
   const services = [...facts.services.values()].filter((service) => isHandled(service, connection))
-  const isBlind = NEEDED.some((kind) => unread.has(kind))
+  const isBlind = REQUIRED_KINDS.some((kind) => unread.has(kind))
   return {
     config,
     faults,

@@ -4,7 +4,7 @@ import { didYouMean } from '@clarion/kinds'
 import { CommandRefused } from '@clarion/program'
 import { whyNotYetAssigned } from '../checks/cluster/services.ts'
 import { type Finding, isProblem } from '../checks/finding.ts'
-import { type Found, mergeIntoLines, runChecks } from '../checks/run-checks.ts'
+import { type CheckFinding, mergeIntoLines, runChecks } from '../checks/run-checks.ts'
 import { CHECKS } from '../checks/table.ts'
 import type { ClusterConnection } from '../cluster/connection.ts'
 import { type Decided, decideCluster } from '../cluster/decide.ts'
@@ -94,7 +94,7 @@ export async function explainService(
 }
 
 /** Replaces the fix for an IP outside the pools if another program assigns IPs. The usual fix would add that IP to a pool. */
-function blameOtherAllocator(reason: Reason | null, findings: readonly Found[]): Reason | null {
+function blameOtherAllocator(reason: Reason | null, findings: readonly CheckFinding[]): Reason | null {
   const remedy = findings.find(({ kind }) => kind === 'other-allocator')?.remedy
   const isOutsidePools = reason?.why === 'OutsideEveryPool' || reason?.why === 'IPNotAllowed'
   return remedy && isOutsidePools ? { ...reason, remedy } : reason
@@ -131,7 +131,7 @@ async function gatherForService(
 }
 
 /** Chooses the findings about a Service and its addresses. One that has a cause is replaced by that cause. */
-function chooseFindings({ key, ips }: ServiceView, findings: readonly Found[]): readonly Found[] {
+function chooseFindings({ key, ips }: ServiceView, findings: readonly CheckFinding[]): readonly CheckFinding[] {
   const own = findings.filter(({ name }) => name === key || ips.some((ip) => ip === name))
   const chosen = new Set(own.flatMap((finding) => (finding.causes.length > 0 ? finding.causes : finding)))
   return findings.filter(
@@ -139,7 +139,7 @@ function chooseFindings({ key, ips }: ServiceView, findings: readonly Found[]): 
   )
 }
 
-const writeNotes = (relevantFindings: readonly Found[]): readonly Pick<Finding, 'message' | 'remedy'>[] =>
+const writeNotes = (relevantFindings: readonly CheckFinding[]): readonly Pick<Finding, 'message' | 'remedy'>[] =>
   [...Map.groupBy(relevantFindings, ({ kind }) => kind).values()].flatMap<Pick<Finding, 'message' | 'remedy'>>((alike) =>
     alike[0]?.is === 'service'
       ? alike.map((finding) => ({ message: describeFault(finding), remedy: finding.remedy }))

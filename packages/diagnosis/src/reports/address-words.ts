@@ -79,7 +79,7 @@ export function describeRow({ state, pool, reservation, for: whom, until, closed
 const describeSelector = (what: string, { text }: Selector): string => (text === '' ? `all ${what}` : `${what} with ${text}`)
 
 /** Describes the namespaces and Services that may use the pool. The list is empty if all may. */
-export function listTeams({ allocation }: PoolView): readonly string[] {
+export function describePoolUsers({ allocation }: PoolView): readonly string[] {
   if (allocation === undefined) return []
   const namespaces = [
     ...allocation.namespaces,

@@ -1,10 +1,10 @@
 import { describe, expect, test } from '@jest/globals'
-import { readingOf } from '../read-folder.ts'
+import { manifestFilterOf } from '../read-folder.ts'
 import { documents, poolYaml, serviceYaml } from '../testing/manifests.ts'
 import { CreationOrder, fold } from './fold.ts'
 import { type Manifest, readManifest } from './read-manifest.ts'
 
-const reading = readingOf({ namespace: 'metallb-system', speakerSelector: 'app=metallb' })
+const reading = manifestFilterOf({ namespace: 'metallb-system', speakerSelector: 'app=metallb' })
 const read = (text: string, earlier?: Manifest) => readManifest(text, 'f.yaml', earlier, reading)
 const ids = ({ objects }: Manifest) => objects.map(({ id }) => id)
 const folded = (files: Record<string, string>) =>

@@ -1,7 +1,7 @@
 import { readdir, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Outcome, RecordEvent, RecordOperatorEvent } from '@clarion/core'
-import { type EventSource, eventAbout, eventAgain, eventObject, eventSubject, mergePatch } from '@clarion/kinds'
+import { type EventSource, eventAbout, eventKey, eventObject, mergePatch, repeatedEventPatch } from '@clarion/kinds'
 import { isAbsence } from '@clarion/program/error-of'
 import type { Hash } from '../manifests/admit.ts'
 import { ownFile, STATE } from './state-files.ts'
@@ -52,12 +52,12 @@ export class EventLog {
     const { writer, store, hash, wallNow } = this.#options
     const source: EventSource = writer === 'controller' ? 'metallb-controller' : 'metallb-speaker'
     const about = eventAbout(event, this.#options.namespace)
-    const name = `${about.name}.${hash(eventSubject(event)).slice(0, 16)}`
+    const name = `${about.name}.${hash(eventKey(event)).slice(0, 16)}`
     const path = ownFile(writer, 'events', `${about.namespace}.${name}`)
     const outcome = await store.edit(path, (existing) => {
       const time = wallNow()
       if (existing === undefined) return { write: eventObject(event, { name, about, source, instance: writer }, time) }
-      return { write: mergePatch(existing, eventAgain(typeof existing.count === 'number' ? existing.count : 1, time)) }
+      return { write: mergePatch(existing, repeatedEventPatch(typeof existing.count === 'number' ? existing.count : 1, time)) }
     })
     if (!outcome.done) return outcome
     this.#paths.delete(path)

@@ -68,7 +68,7 @@ export function ownFile(writer: string, kind: string, name: string): string {
  * Whether `writer` reads this file or directory into its facts. That is true of manifests outside hidden directories, and of the
  * state of Services, claims and reservations. The controller also reads the speakers' reports.
  */
-export function counts(path: string, writer?: string): boolean {
+export function isPartOfFacts(path: string, writer?: string): boolean {
   if (writer === 'controller' && SPEAKER_REPORT_PATH.test(path)) return true
   if (path === STATE || path === `${STATE}/controller`) return true
   if ([SERVICES_DIR, CLAIMS_DIR, RESERVATIONS_DIR].some((directory) => isWithin(path, directory)))
@@ -77,7 +77,7 @@ export function counts(path: string, writer?: string): boolean {
 }
 
 /** Whether the path is in a speaker's directory. No assignment of an IP depends on those files. */
-export function isSpeakers(path: string): boolean {
+export function isSpeakerPath(path: string): boolean {
   return path.startsWith(`${STATE}/speaker-`)
 }
 

@@ -38,7 +38,7 @@ export interface FailoverLink {
   /** The link has no IPv6 address at all, so its kernel drops IPv6 packets. */
   readonly lacksIpv6?: boolean
   /** Whether the link can probe a node with this address. */
-  readonly canAsk?: (ip: Ip) => boolean
+  readonly canProbe?: (ip: Ip) => boolean
   /** Whether the link has a gateway that it can probe. */
   readonly hasGateway?: boolean
   /** False if no client and no pod is known to be behind the link. Such a link may get a longer heartbeat interval. */

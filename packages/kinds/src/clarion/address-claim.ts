@@ -13,7 +13,7 @@ import { familyOf, type Ip, ipBytes, parseIp } from '@clarion/inet'
 import * as z from 'zod'
 import { clusterMeta, dnsLabel, immutable, int32, listMap, timestamp, validations } from '../fields.ts'
 import { portTexts, serviceKey } from '../kubernetes/service.ts'
-import { keyParts, type PlainObject, seconds } from '../plain.ts'
+import { keyParts, type PlainObject, toMetaTime } from '../plain.ts'
 import { BACKUP, readBackup } from './backup.ts'
 import { readMetRequests, requestNotesAfter } from './met-requests.ts'
 import { restoreNotesAfter, withRestoreNotes } from './restored-claim.ts'
@@ -171,7 +171,7 @@ export function claimObject(effect: ClaimAddress, now: number): PlainObject {
     kind: 'AddressClaim',
     metadata: { name: claimName(address), ...(effect.met && { annotations: requestNotesAfter([], holders) }) },
     spec: { address, pool, ...(sharing && { sharing: { ...sharing } }), holders: holderObjects(holders) },
-    status: { phase: 'Assigned', since: seconds(now) },
+    status: { phase: 'Assigned', since: toMetaTime(now) },
   }
 }
 
@@ -190,7 +190,7 @@ export function holdersPatch(claim: ClaimView, change: ClaimChange, now: number)
     metadata: { uid, resourceVersion, ...(Object.keys(annotations).length > 0 && { annotations }) },
     spec: { pool, sharing: sharing === undefined ? null : { ...sharing }, holders: holderObjects(holders) },
     ...(startsAssignedPhase && {
-      status: { phase: 'Assigned', since: seconds(now), restingFor: null, restsUntil: null, restored: null },
+      status: { phase: 'Assigned', since: toMetaTime(now), restingFor: null, restsUntil: null, restored: null },
     }),
   }
 }
@@ -232,7 +232,7 @@ export function releasingPatch({ holders }: ClaimView, effect: MarkReleasing, no
   return {
     metadata: { uid: claimUid, resourceVersion },
     ...(markedHolders && { spec: { holders: markedHolders } }),
-    status: { phase: 'Releasing', since: seconds(now) },
+    status: { phase: 'Releasing', since: toMetaTime(now) },
   }
 }
 
@@ -256,8 +256,8 @@ function startCooldownPatch({ uid, resourceVersion, holders }: ClaimView, cooldo
 export function cooldownStatus({ for: service, since, until, isRestored }: Cooldown): PlainObject {
   return {
     phase: 'Resting',
-    since: seconds(since),
-    restsUntil: seconds(until),
+    since: toMetaTime(since),
+    restsUntil: toMetaTime(until),
     ...(service !== undefined && { restingFor: { ...keyParts(service) } }),
     ...(isRestored && { restored: true }),
   }

@@ -1,6 +1,6 @@
 /** Builds the status of AddressReservations and AddressQuotas, the two clarion.dev kinds that an operator creates. */
 import type { NamedCondition, WriteQuotaStatus, WriteReservationStatus } from '@clarion/core'
-import { isPlainObject, keyParts, type PlainObject, seconds } from '../plain.ts'
+import { isPlainObject, keyParts, type PlainObject, toMetaTime } from '../plain.ts'
 
 export type WriteOperatorStatus = WriteReservationStatus | WriteQuotaStatus
 
@@ -23,7 +23,7 @@ export function operatorStatusObject(effect: WriteOperatorStatus, before: PlainO
     status,
     reason,
     message,
-    lastTransitionTime: transitionTimes.get(`${type} ${status}`) ?? seconds(now),
+    lastTransitionTime: transitionTimes.get(`${type} ${status}`) ?? toMetaTime(now),
     ...(effect.generation !== undefined && { observedGeneration: effect.generation }),
   })
   return {

@@ -1,6 +1,6 @@
 import type { PodRef, RecordEvent, RecordNodeEvent, RecordOperatorEvent } from '@clarion/core'
 import type { PlainObject } from '../plain.ts'
-import { keyParts, seconds } from '../plain.ts'
+import { keyParts, toMetaTime } from '../plain.ts'
 import type { CoreV1Event, Written } from './core-types.ts'
 
 const MAX_MESSAGE_LENGTH = 1024 // the API server's limit
@@ -38,7 +38,7 @@ export function eventAbout(event: AnyEvent, namespace: string): EventAbout {
 }
 
 /** Returns the key by which repetitions of an event are recognised. */
-export function eventSubject(event: AnyEvent): string {
+export function eventKey(event: AnyEvent): string {
   const { type, reason, message } = event
   if (event.do === 'record-pod-event') return JSON.stringify([event.pod.uid, type, reason, message])
   return JSON.stringify(event.do === 'record-event' ? [event.service, event.uid, type, reason, message] : [type, reason, message])
@@ -63,13 +63,13 @@ export function eventObject(
     source: { component: source, host: instance },
     reportingComponent: source,
     reportingInstance: instance,
-    firstTimestamp: seconds(now),
-    lastTimestamp: seconds(now),
+    firstTimestamp: toMetaTime(now),
+    lastTimestamp: toMetaTime(now),
     count: 1,
   } satisfies Written<CoreV1Event>
 }
 
 /** Builds the merge patch for a repeated event. `count` is the number of occurrences before this one. */
-export function eventAgain(count: number, now: number): PlainObject {
-  return { lastTimestamp: seconds(now), count: count + 1 } satisfies Written<CoreV1Event>
+export function repeatedEventPatch(count: number, now: number): PlainObject {
+  return { lastTimestamp: toMetaTime(now), count: count + 1 } satisfies Written<CoreV1Event>
 }

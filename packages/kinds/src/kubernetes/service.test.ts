@@ -6,9 +6,9 @@ import { at, mergePatch } from '../plain.ts'
 import {
   conditionPatch,
   deprecatedKeys,
+  forcedStatusPatch,
   mergeConditions,
   RELEASED_AT,
-  releaseMark,
   serviceSchema,
   viewRequest,
   viewService,
@@ -331,22 +331,22 @@ describe('a status that is cleared', () => {
   ] as const
 
   test.each(shown)('changes a Service that shows %s', (_, before, marked) => {
-    const patch = releaseMark(writing([]), viewOf(before))
+    const patch = forcedStatusPatch(writing([]), viewOf(before))
     expect(mergePatch(before, patch)).not.toEqual(before)
     expect(at(patch, 'metadata', 'annotations', RELEASED_AT)).toBe(marked ? '7' : null)
   })
 
   test('is marked if the present status is unknown', () => {
-    expect(at(releaseMark(writing([]), undefined), 'metadata', 'annotations', RELEASED_AT)).toBe('7')
+    expect(at(forcedStatusPatch(writing([]), undefined), 'metadata', 'annotations', RELEASED_AT)).toBe('7')
     const newer = { ...viewOf(shownBy({}, ['192.0.2.1'])), resourceVersion: '8' }
-    expect(at(releaseMark(writing([]), newer), 'metadata', 'annotations', RELEASED_AT)).toBe('7')
+    expect(at(forcedStatusPatch(writing([]), newer), 'metadata', 'annotations', RELEASED_AT)).toBe('7')
   })
 })
 
 test('an address takes the mark away', () => {
   if (ip === undefined) throw new Error('no address')
   const before = shownBy({ [RELEASED_AT]: '5' }, [])
-  const after = mergePatch(before, releaseMark(writing([ip]), viewOf(before)))
+  const after = mergePatch(before, forcedStatusPatch(writing([ip]), viewOf(before)))
   expect(at(after, 'metadata', 'annotations')).toEqual({ 'metallb.io/ip-allocated-from-pool': 'web' })
 })
 
@@ -355,13 +355,13 @@ describe('a status that does not change', () => {
   const before = shownBy({ 'metallb.io/ip-allocated-from-pool': 'web' }, ['192.0.2.1'])
 
   test('is marked: it is written because a claim on another address goes', () => {
-    const patch = releaseMark(writing([ip]), viewOf(before))
+    const patch = forcedStatusPatch(writing([ip]), viewOf(before))
     expect(at(patch, 'metadata', 'annotations', RELEASED_AT)).toBe('7')
     expect(mergePatch(before, patch)).not.toEqual(before)
   })
 
   test('is not marked if only the pool changes', () => {
-    const patch = releaseMark({ ...writing([ip]), pool: 'renamed' }, viewOf(before))
+    const patch = forcedStatusPatch({ ...writing([ip]), pool: 'renamed' }, viewOf(before))
     expect(at(patch, 'metadata', 'annotations', RELEASED_AT)).toBe(null)
   })
 })

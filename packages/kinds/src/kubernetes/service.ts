@@ -20,7 +20,7 @@ import { familyOf, type Ip, parseIp } from '@clarion/inet'
 import { printable } from '@clarion/program/printable'
 import * as z from 'zod'
 import { dnsLabel, namespacedMeta, stringMap } from '../fields.ts'
-import { isPlainObject, type Plain, type PlainObject, seconds } from '../plain.ts'
+import { isPlainObject, type Plain, type PlainObject, toMetaTime } from '../plain.ts'
 import { MAX_NAMED, unknownAnnotations } from '../unknown-names.ts'
 import type { V1Service, Written } from './core-types.ts'
 import { type RequestName, readMoveOnTermination, serviceHints } from './service-hints.ts'
@@ -314,7 +314,7 @@ function conditionEntry(effect: WriteCondition | RemoveCondition, view: ShownCon
   if (effect.do === 'remove-condition') return { type, $patch: 'delete' }
   const { status, reason, message } = effect
   const isTransition = status !== shownCondition(view, type)?.status
-  return { type, status, reason, message, ...(isTransition && { lastTransitionTime: seconds(now) }) }
+  return { type, status, reason, message, ...(isTransition && { lastTransitionTime: toMetaTime(now) }) }
 }
 
 /** Applies a patch of conditions to a Service in a file, as the API server's strategic merge would. */
@@ -341,7 +341,7 @@ function objectOrEmpty(value: Plain | undefined): PlainObject {
   return isPlainObject(value) ? value : {}
 }
 
-/** The annotation that forces a new resourceVersion when a Service loses an IP that its status does not show (see `releaseMark`). */
+/** The annotation that forces a new resourceVersion when a Service loses an IP that its status does not show (see `forcedStatusPatch`). */
 export const RELEASED_AT = 'clarion.dev/released-at'
 
 /**
@@ -350,7 +350,7 @@ export const RELEASED_AT = 'clarion.dev/released-at'
  * no-op happens when a Service loses a claim while its status is empty or has another IP. The patch then sets RELEASED_AT to the
  * current resourceVersion, which differs from every earlier value.
  */
-export function releaseMark(effect: WriteStatus, view: ServiceView | undefined): PlainObject {
+export function forcedStatusPatch(effect: WriteStatus, view: ServiceView | undefined): PlainObject {
   const changesService = view?.resourceVersion === effect.resourceVersion && !showsAlready(view, effect)
   return statusPatch(effect, { [RELEASED_AT]: changesService ? null : effect.resourceVersion })
 }

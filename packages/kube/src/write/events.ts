@@ -1,6 +1,6 @@
 import { DONE, refuse } from '@clarion/cluster'
 import type { Outcome } from '@clarion/core'
-import { type AnyEvent, type EventSource, eventAbout, eventAgain, eventObject, eventSubject } from '@clarion/kinds'
+import { type AnyEvent, type EventSource, eventAbout, eventKey, eventObject, repeatedEventPatch } from '@clarion/kinds'
 import type { Clock } from '@clarion/program/clock'
 import type { ApiClient } from '../client/client.ts'
 import type { ApiFailure } from '../client/failure.ts'
@@ -48,7 +48,7 @@ interface EventEntry {
  */
 export class EventRecorder {
   readonly #options: EventRecorderOptions
-  /** The recent events by `eventSubject`, with the least recently recorded first. */
+  /** The recent events by `eventKey`, with the least recently recorded first. */
   readonly #entries = new Map<string, EventEntry>()
   readonly #queue: EventEntry[] = []
   #entriesCreated = 0
@@ -69,7 +69,7 @@ export class EventRecorder {
 
   /** Queues the event, and returns without waiting for its write. */
   record(event: AnyEvent): Outcome {
-    const subject = eventSubject(event)
+    const subject = eventKey(event)
     const entry = this.#entries.get(subject) ?? this.#createEntry(event)
     if (entry === undefined) return refuse('Unavailable', 'too many events wait to be written')
     entry.count++
@@ -150,7 +150,7 @@ export class EventRecorder {
     entry.lastWrite = clock.now()
     const { number, event, count, written } = entry
     const about = eventAbout(event, namespace)
-    const name = `${about.name}.${hash(`${eventSubject(event)} ${this.#processId} ${number}`).slice(0, 16)}`
+    const name = `${about.name}.${hash(`${eventKey(event)} ${this.#processId} ${number}`).slice(0, 16)}`
     const path = `/api/v1/namespaces/${about.namespace}/events`
     const answer =
       written === 0
@@ -164,7 +164,7 @@ export class EventRecorder {
             method: 'PATCH',
             path: `${path}/${name}`,
             patch: 'merge',
-            body: eventAgain(count - 1, wallNow()),
+            body: repeatedEventPatch(count - 1, wallNow()),
             priority: 'low',
           })
     // A 409 means that an earlier POST has created the object, although its response was lost.

@@ -13,13 +13,13 @@ import { ADDRESS_ASSIGNED } from '@clarion/core'
 import {
   assignedPatch,
   conditionPatch,
+  forcedStatusPatch,
   gossipSecretObject,
   isBackupDue,
   mergePatch,
   type PlainObject,
   pathOf,
   poolStatusPatch,
-  releaseMark,
   servicePath,
   textAt,
   withBackupPatch,
@@ -144,7 +144,7 @@ async function writeStatus(effect: WriteStatus, deps: WriteDeps): Promise<Outcom
     if (isHolder) return refuse('Conflict', `the claim of ${address} is this Service's after all`)
   }
   const service = deps.facts.services.get(effect.service)
-  const body = mergePatch(releaseMark(effect, service), assignedPatch(effect, service, deps.wallNow()) ?? {})
+  const body = mergePatch(forcedStatusPatch(effect, service), assignedPatch(effect, service, deps.wallNow()) ?? {})
   const backsUp = deps.backsUpServices && service !== undefined && isBackupDue(service, effect.ips)
   return patchService(effect.service, backsUp ? withBackupPatch(body, service, effect.ips) : body, deps)
 }

@@ -9,7 +9,7 @@
 
 import { familyOf, type Ip, type Mac } from '@clarion/inet'
 import type { Clock, LinkCounters, OpenPacketSocket } from '@clarion/link/net'
-import { canAsk, findGatewayToAsk, type Link } from '@clarion/link/rules'
+import { canProbe, findGatewayToProbe, type Link } from '@clarion/link/rules'
 import { type Answer, type Neighbour, openNeighbour } from './neighbour.ts'
 import { type SwitchTestOptions, SwitchTests } from './switch-tests.ts'
 
@@ -96,7 +96,7 @@ export function createLinkProbe(options: LinkProbeOptions): LinkProbe {
   }
   const start = (link: Link) => {
     try {
-      const gateway = findGatewayToAsk(link)
+      const gateway = findGatewayToProbe(link)
       const state: ProbedLink = {
         link,
         gateway: undefined,
@@ -157,11 +157,11 @@ export function createLinkProbe(options: LinkProbeOptions): LinkProbe {
     },
     answersDummy(index, gateway) {
       const state = probed.get(index)
-      return state?.gatewayMac !== undefined && findGatewayToAsk(state.link) === gateway && !canAsk(state.link, gateway)
+      return state?.gatewayMac !== undefined && findGatewayToProbe(state.link) === gateway && !canProbe(state.link, gateway)
     },
     greet(index) {
       const state = probed.get(index)
-      const gateway = state && findGatewayToAsk(state.link)
+      const gateway = state && findGatewayToProbe(state.link)
       if (gateway !== undefined && familyOf(gateway) === 'ipv4') state?.gateway?.ask(state.link, options.group)
     },
     testSwitch(index, test, ip, mac) {
@@ -175,7 +175,7 @@ export function createLinkProbe(options: LinkProbeOptions): LinkProbe {
     },
     askNode(index, ip, mac, isAnonymous) {
       const state = probed.get(index)
-      if (state === undefined || !canAsk(state.link, ip)) return
+      if (state === undefined || !canProbe(state.link, ip)) return
       const { link, nodes, tests } = state
       tests.abort()
       try {
@@ -196,8 +196,8 @@ export function createLinkProbe(options: LinkProbeOptions): LinkProbe {
 
 /** Whether both versions of a link probe the same gateway, and both or neither have an address to probe it from. */
 function asksAlike(link: Link, other: Link): boolean {
-  const gateway = findGatewayToAsk(link)
-  return gateway === findGatewayToAsk(other) && (gateway === undefined || canAsk(link, gateway) === canAsk(other, gateway))
+  const gateway = findGatewayToProbe(link)
+  return gateway === findGatewayToProbe(other) && (gateway === undefined || canProbe(link, gateway) === canProbe(other, gateway))
 }
 
 function closeNode({ nodes }: ProbedLink, ip: Ip): void {

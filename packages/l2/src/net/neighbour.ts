@@ -5,7 +5,7 @@
  */
 import { BROADCAST_MAC, familyOf, type Ip, ipBytes, isDrop, type Mac, macAt } from '@clarion/inet'
 import type { OpenPacketSocket } from '@clarion/link/net'
-import { canAsk, type Link } from '@clarion/link/rules'
+import { canProbe, type Link } from '@clarion/link/rules'
 import { ETHERTYPE_ARP, ETHERTYPE_IPV6 } from '@clarion/link/wire'
 import { ndpProbe } from '../rules/answer-ndp.ts'
 import { ownAddress } from '../rules/question.ts'
@@ -76,7 +76,7 @@ export function openNeighbour(
  * Returns DUMMY_IP if the link must probe from it, because only answers to that address count then. A router may ignore the dummy
  * address but answer other requests of this node. It would then seem to answer probes, and its next silence would look like a fault.
  */
-const requiredTarget = (link: Link, ip: Ip): Ip | undefined => (canAsk(link, ip) ? undefined : DUMMY_IP)
+const requiredTarget = (link: Link, ip: Ip): Ip | undefined => (canProbe(link, ip) ? undefined : DUMMY_IP)
 
 function requestOf(link: Link, ip: Ip, to: Mac | undefined, isAnonymous: boolean): Uint8Array {
   const [{ mac }, source] = [link, sourceFor(link, ip)]

@@ -8,7 +8,7 @@
  */
 import { familyOf, type Ip, isDrop, type Mac, macBytes } from '@clarion/inet'
 import { type Clock, ETHERTYPE_ARP, type Link, type OpenPacketSocket, type PacketSocket } from '@clarion/link'
-import { canAsk } from '@clarion/link/rules'
+import { canProbe } from '@clarion/link/rules'
 import { decodeArpFrame } from '../wire/index.ts'
 import { type Answer, openNeighbour } from './neighbour.ts'
 
@@ -52,7 +52,7 @@ export class SwitchTests {
   request(test: 'decoy' | 'anonymous', link: Link, ip: Ip, mac: Mac): void {
     const { open, clock, onPassed, onClosed } = this.#options
     this.#endRequest()
-    if (familyOf(ip) !== 'ipv4' || !canAsk(link, ip)) return
+    if (familyOf(ip) !== 'ipv4' || !canProbe(link, ip)) return
     const isAnonymous = test === 'anonymous'
     let hasPassed = false
     const onAnswer = (answer: Answer): void => {

@@ -13,11 +13,11 @@ import { DONE } from '../../../cluster/src/cluster.ts'
 import { LiveFacts } from '../../../folder/src/live-facts.ts'
 import { CreationOrder, type Folded, fold } from '../../../folder/src/manifests/fold.ts'
 import { type Manifest, readManifest } from '../../../folder/src/manifests/read-manifest.ts'
-import { readingOf } from '../../../folder/src/read-folder.ts'
+import { manifestFilterOf } from '../../../folder/src/read-folder.ts'
 import { performInFolder } from '../../../folder/src/state/perform.ts'
 import {
-  counts,
-  isSpeakers,
+  isPartOfFacts,
+  isSpeakerPath,
   nodeOfState,
   serviceFile,
   viewSpeakerStatus,
@@ -63,7 +63,7 @@ export interface SimFolder {
 
 /** `amend` can change the parsed manifests, so that a test gets facts that only an API server would deliver. */
 export function simFolder(clock: Clock, amend = (folded: Folded) => folded): SimFolder {
-  const reading = readingOf({ namespace: NAMESPACE, speakerSelector: SPEAKERS })
+  const reading = manifestFilterOf({ namespace: NAMESPACE, speakerSelector: SPEAKERS })
   const live = new LiveFacts()
   const order = new CreationOrder()
   const texts = new Map<string, string>()
@@ -92,8 +92,8 @@ export function simFolder(clock: Clock, amend = (folded: Folded) => folded): Sim
     const before = state.get(path)
     if (object === undefined) state.delete(path)
     else state.set(path, object)
-    if (!counts(path, 'controller')) return
-    if (isSpeakers(path)) return setReport(path, object)
+    if (!isPartOfFacts(path, 'controller')) return
+    if (isSpeakerPath(path)) return setReport(path, object)
     const view = mustRead(path, viewState(path, object ?? before ?? {}))
     if ('service' in view) changed(live.setService(view.service.key, object === undefined ? undefined : view.service))
     else if ('reservation' in view) {

@@ -58,9 +58,9 @@ function openOn(clock: Clock, link: Link, options: PacketSocketOptions): PacketS
   let currentFrame: Message | undefined
   if (options.decides === true) native.decides()
   const pauseIfBusy =
-    options.restMs === undefined
+    options.readPauseMs === undefined
       ? undefined
-      : createReadPauses(clock, options.restMs, (isPaused) => isOpen && native.rest(isPaused))
+      : createReadPauses(clock, options.readPauseMs, (isPaused) => isOpen && native.rest(isPaused))
 
   const stopReading = readMessages(native, longestFrame(link), {
     onMessage(message) {

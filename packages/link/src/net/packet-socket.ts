@@ -45,7 +45,7 @@ export interface PacketSocketOptions {
    */
   readonly decides?: boolean
   /** Under load, frames wait up to this long, or until `receive`, which saves wake-ups. By default each is passed on at once. */
-  readonly restMs?: number
+  readonly readPauseMs?: number
 }
 
 /** One AF_PACKET socket on one link. Its callers interpret the frames. */

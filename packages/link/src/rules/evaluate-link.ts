@@ -60,14 +60,14 @@ export const lacksIpv6 = ({ addresses }: Link): boolean => addresses.every(({ ip
  * Whether the link can probe a neighbour from an address of its own. A probe without one is a duplicate check of the neighbour's address, and
  * could make it give that address up.
  */
-export const canAsk = ({ addresses }: Link, ip: Ip): boolean =>
+export const canProbe = ({ addresses }: Link, ip: Ip): boolean =>
   addresses.some((own) => familyOf(own.ip) === familyOf(ip) && own.ip !== ip)
 
 /**
  * Returns the gateway that the link probes, preferring IPv4. If it has a source address for none, it still returns an IPv4
  * gateway, because a takeover of IPs needs the gateway's reply.
  */
-export function findGatewayToAsk(link: Link): Ip | undefined {
+export function findGatewayToProbe(link: Link): Ip | undefined {
   const ipv4 = link.gateways.filter((ip) => familyOf(ip) === 'ipv4')
-  return [...ipv4, ...link.gateways].find((ip) => canAsk(link, ip)) ?? ipv4[0]
+  return [...ipv4, ...link.gateways].find((ip) => canProbe(link, ip)) ?? ipv4[0]
 }

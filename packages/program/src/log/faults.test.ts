@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals'
 import { virtualClock } from 'memberlist-ts'
-import { lastingLog, standingFaults } from './faults.ts'
+import { deduplicatingLog, trackFaults } from './faults.ts'
 import type { Fields, Log } from './log.ts'
 
 const SECOND = 1_000
@@ -16,7 +16,7 @@ function lasting() {
       void lines.push(`${level} ${msg} ${JSON.stringify(fields)}`)
   const log: Log = { debug: line('debug'), info: line('info'), warn: line('warn'), error: line('error') }
   return {
-    log: lastingLog(log, clock),
+    log: deduplicatingLog(log, clock),
     lines: () => lines.splice(0),
     pass: clock.advance,
   }
@@ -51,7 +51,7 @@ test('faults are remembered up to a limit, and forgotten when they are over', ()
 
 test('only new and ended faults are passed on', () => {
   const changes: string[] = []
-  const report = standingFaults<{ message: string }>(
+  const report = trackFaults<{ message: string }>(
     ({ message }) => changes.push(`+${message}`),
     ({ message }) => changes.push(`-${message}`),
   )

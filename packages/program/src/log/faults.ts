@@ -26,7 +26,7 @@ interface Fault {
  *     warn  not joined     {address: '192.0.2.12'}
  *     info  fault is over  {fault: 'not joined', address: '192.0.2.12', times: 240, seconds: 1200}
  */
-export function lastingLog(log: Log, clock: Clock): Log {
+export function deduplicatingLog(log: Log, clock: Clock): Log {
   const faults = new Map<string, Fault>()
 
   const sweepEndedFaults = () => {
@@ -62,7 +62,7 @@ interface Standing {
 }
 
 /** Returns a function that takes all current faults, and reports those that have begun or ended since its last call. */
-export function standingFaults<T extends Standing>(
+export function trackFaults<T extends Standing>(
   onBegin: (fault: T) => void,
   onEnd: (fault: T) => void = () => {},
 ): (now: readonly T[]) => void {

@@ -1,6 +1,6 @@
 import { type Clock, systemClock } from '../clock.ts'
 import { type HttpEndpoint, serveMetrics } from '../http/endpoints.ts'
-import { lastingLog } from '../log/faults.ts'
+import { deduplicatingLog } from '../log/faults.ts'
 import type { Log } from '../log/log.ts'
 import type { Access, Review } from './gate.ts'
 import { serveSecureMetrics } from './serve-secure-metrics.ts'
@@ -27,7 +27,7 @@ export interface OpenMetricsOptions {
 /** Starts the metrics server on `--port`, or none if that is 0. Rejects if the certificate cannot be read. */
 export async function openMetrics(options: OpenMetricsOptions): Promise<readonly HttpEndpoint[]> {
   const { flags, review, render, name, clock = systemClock } = options
-  const log = lastingLog(options.log, clock)
+  const log = deduplicatingLog(options.log, clock)
   const onFault = (error: string) => log.warn('metrics server fault', { op: 'metrics', error })
   if (flags.port === 0) return []
   if (review === undefined) return [serveMetrics(LOOPBACK, flags.port, render, clock, onFault)]

@@ -75,7 +75,7 @@ export const COMMON_FLAGS = {
 }
 
 /** Checks the parsed flags against each other, and turns a contradiction into an error with exit code 2. */
-export function together<V extends TlsValues>(program: string, parsed: ParsedValues<V>): ParsedValues<V> {
+export function checkFlagCombination<V extends TlsValues>(program: string, parsed: ParsedValues<V>): ParsedValues<V> {
   const why = 'exit' in parsed ? undefined : tlsRefusal(parsed.values)
   return why === undefined ? parsed : { exit: 2, text: `${program}: ${why}` }
 }

@@ -20,7 +20,7 @@ import {
   type ServiceKey,
   stateMessage,
 } from '@clarion/core'
-import { type Log, standingFaults } from '@clarion/program'
+import { type Log, trackFaults } from '@clarion/program'
 import type { SpeakerMetrics } from './metrics.ts'
 import type { NodeReport } from './node-report.ts'
 
@@ -66,11 +66,11 @@ export function createConfigInForce({ node, facts, bgp, log, metrics, nodeReport
   let bgpFaults: readonly ConfigFault[] = []
   let evaluatedLabels: NodeView['labels'] | undefined
   // `faults`, `warnings` and `missing` (the kinds that have vanished) each take the whole present list, and log only what has changed.
-  const faults = standingFaults<ConfigFault>((fault) =>
+  const faults = trackFaults<ConfigFault>((fault) =>
     log.error('configuration refused', { ...fieldsOf(fault), event: 'configStale' }),
   )
-  const warnings = standingFaults<ConfigFault>((fault) => log.warn('configuration warning', fieldsOf(fault)))
-  const missing = standingFaults<{ readonly message: string; readonly kinds: readonly string[] }>(
+  const warnings = trackFaults<ConfigFault>((fault) => log.warn('configuration warning', fieldsOf(fault)))
+  const missing = trackFaults<{ readonly message: string; readonly kinds: readonly string[] }>(
     ({ message, kinds }) => log.error('configuration is gone', { event: 'configKept', kinds, error: message }),
     ({ kinds }) => log.info('configuration is back', { event: 'configBack', kinds }),
   )

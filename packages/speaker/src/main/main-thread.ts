@@ -10,7 +10,7 @@ import { type Change, isRefusal, type ObjectFault, staleKinds } from '@clarion/c
 import type { ConfigObjects, Effect, ServiceKey, Unanswered } from '@clarion/core'
 import { isBgpKind } from '@clarion/kinds'
 import { createConfigKeeper } from '@clarion/kube'
-import { lastingLog, standingFaults } from '@clarion/program'
+import { deduplicatingLog, trackFaults } from '@clarion/program'
 import type { FromBgpWorker, PeerStatus } from '../bgp-protocol.ts'
 import type { FromWorker } from '../protocol.ts'
 import { type AnnouncerHost, changedServices, hasChangeOf } from './announcer.ts'
@@ -76,7 +76,7 @@ export function createMainThread(options: MainThreadOptions): MainThread {
   const left = Promise.withResolvers<void>()
   let isSynced = false
 
-  const lasting = lastingLog(log, clock)
+  const lasting = deduplicatingLog(log, clock)
   const perform = async (effect: Effect): Promise<void> => {
     const outcome = await cluster.perform(effect)
     if (outcome.done) return
@@ -84,7 +84,7 @@ export function createMainThread(options: MainThreadOptions): MainThread {
     // A refusal by RBAC, admission or a schema is logged by the cluster's client.
     if (!isRefusal(outcome)) lasting.error('write failed', { effect: effect.do, reason: outcome.why, error: outcome.message })
   }
-  const reportFaults = standingFaults<ObjectFault>(({ fault, where, message }) =>
+  const reportFaults = trackFaults<ObjectFault>(({ fault, where, message }) =>
     log.error('object refused', { fault, where, error: message }),
   )
   const nodeReport = new NodeReport(node, perform)

@@ -3,7 +3,7 @@ import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
 import { countOf, escapeInvisible, formatAge, formatCount } from '../format.ts'
 import { writeRoute } from '../route.ts'
-import type { Cell, Need, SessionCount, Table } from '../view.ts'
+import type { AttentionItem, Cell, SessionCount, Table } from '../view.ts'
 import { useAgeMs } from './hooks.ts'
 import { Message } from './manual.tsx'
 import { currentRoute, linkTo, linkToServices } from './navigation.ts'
@@ -78,7 +78,7 @@ export const Sessions = ({ up, all, isBad }: SessionCount): VNode => (
 const Age = ({ since }: { since: string }): VNode => <> {formatAge(useAgeMs(since))}</>
 
 /** Lists the entries of "Needs attention", each with its reason and its fix. */
-export function Needs({ needs }: { needs: readonly Need[] }): VNode {
+export function Needs({ needs }: { needs: readonly AttentionItem[] }): VNode {
   return (
     <ul class="needs">
       {needs.map(({ names, others, state, since, why, helps, command }) => (

@@ -1,7 +1,7 @@
 /** Creates the objects of a backup that the cluster lacks. Only --move changes existing ones. The command can be repeated. */
 import { isDeepStrictEqual } from 'node:util'
 import { type ClaimView, exclusionNameOf, type ServiceKey, type ServiceView } from '@clarion/core'
-import { backsUpServices, type ClusterConnection, mapInBatches, NEEDED, readFiles, whyUnread } from '@clarion/diagnosis'
+import { backsUpServices, type ClusterConnection, mapInBatches, REQUIRED_KINDS, readFiles, whyUnread } from '@clarion/diagnosis'
 import { objectsOf } from '@clarion/folder'
 import { isPlainObject, type PlainObject, textAt } from '@clarion/kinds'
 import { readApi } from '@clarion/kube'
@@ -46,7 +46,7 @@ export async function restore(
   const { client, facts, namespace, installation } = connection
   if (client === undefined) throw new CommandRefused('A folder of manifests is its own backup: copy it back with its .clarion.')
   const { saved, ignored } = await readBackupFile(path)
-  const readOptions = { client, namespace, kinds: NEEDED, speakerSelector: options.speakerLabels }
+  const readOptions = { client, namespace, kinds: REQUIRED_KINDS, speakerSelector: options.speakerLabels }
   const readAfter = async (ms: number, stop?: AbortSignal) => {
     await pause(ms, stop)
     const { facts: freshFacts, unread } = await readApi({

@@ -1,7 +1,7 @@
 /** Converts pools and BGP peers of other load balancers to metallb.io. */
 import { readConfig } from '@clarion/core'
 import { type FoundObjects, factsOf } from '@clarion/folder'
-import { isPlainObject, textAt, unknownIn } from '@clarion/kinds'
+import { isPlainObject, manifestWarnings, textAt } from '@clarion/kinds'
 import { stringify } from 'yaml'
 import type { Conversion, ConversionRefusal, Converted, Draft, ObjectsOfKind, PoolDraft, ReaderResult } from './conversion.ts'
 import { readCiliumPolicy, readCiliumPool } from './read-cilium.ts'
@@ -76,7 +76,7 @@ function readObject(value: unknown, objectsOfKind: ObjectsOfKind): readonly Read
 
 /** Services are not converted. This only reports their settings for the former load balancer that Clarion does not follow. */
 function readService(service: unknown): readonly ReaderResult[] {
-  const notes = isPlainObject(service) ? unknownIn(service).map((note) => ({ note })) : []
+  const notes = isPlainObject(service) ? manifestWarnings(service).map((note) => ({ note })) : []
   if (textAt(service, 'spec', 'loadBalancerIP') !== '0.0.0.0') return notes
   const message = 'spec.loadBalancerIP 0.0.0.0 asks for DHCP, and Clarion assigns only addresses of pools'
   return [...notes, { why: 'ExternalIpam', message }]

@@ -11,7 +11,7 @@ import {
   checkStrictArp,
 } from '../../../../diagnosis/src/checks/machine/kernel.ts'
 import { checkArp, findSilent } from '../../../../diagnosis/src/checks/machine/lan.ts'
-import { type FindingLine, type Found, runChecks, writeLines } from '../../../../diagnosis/src/checks/run-checks.ts'
+import { type CheckFinding, type FindingLine, runChecks, writeLines } from '../../../../diagnosis/src/checks/run-checks.ts'
 import { CHECKS } from '../../../../diagnosis/src/checks/table.ts'
 import { readStates, summarizeState } from '../../../../diagnosis/src/cluster/speaker-answers.ts'
 import {
@@ -465,8 +465,8 @@ describe('findings about the LAN', () => {
 
   test('an impossible check is skipped, and the others come with their remedies and consequences', () => {
     const findings = [...arpFindings({ failure: 'no NET_RAW' }, undefined), ...arpFindings(asked(), undefined)]
-    const found = findings.map((one): Found => ({ ...one, kind: 'arp', causes: [] }))
-    const down: Found = {
+    const found = findings.map((one): CheckFinding => ({ ...one, kind: 'arp', causes: [] }))
+    const down: CheckFinding = {
       ...problem('a guess', 'a fix'),
       kind: 'unanswered',
       name: 'shop/web',

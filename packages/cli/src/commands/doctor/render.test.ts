@@ -1,4 +1,4 @@
-import type { Examination, FindingLine, Found } from '@clarion/diagnosis'
+import type { CheckFinding, Examination, FindingLine } from '@clarion/diagnosis'
 import { expect, test } from '@jest/globals'
 import fc from 'fast-check'
 import { evaluateInstallation } from '../../../../diagnosis/src/verdict.ts'
@@ -39,11 +39,11 @@ test('every problem and warning is printed, and equal ones share a line', () => 
     fault: fc.nat(30),
     hasCause: fc.boolean(),
   })
-  const cause: Found = { kind: 'arp', level: 'problem', message: '<cause>', remedy: 'fix it', causes: [] }
+  const cause: CheckFinding = { kind: 'arp', level: 'problem', message: '<cause>', remedy: 'fix it', causes: [] }
   fc.assert(
     fc.property(fc.array(finding, { maxLength: 300, size: 'max' }), fc.integer({ min: 40, max: 200 }), (drawn, columns) => {
       const found = drawn.map(
-        (one, i): Found => ({
+        (one, i): CheckFinding => ({
           ...cause,
           ...one,
           name: `s${i}`,

@@ -33,8 +33,8 @@ export function compareClusters(before: ClusterFacts | undefined, after: Cluster
   const { cluster, namespace, folder, lbClass, unread, now = Date.now() } = options
   const configResult = readConfig(checkableConfig(after.config, unread), after)
   const faults = after.faults.map(({ where, message }) => `${where}: ${message}`)
-  const [bgpFaults, standingFaults] = splitBgpFaults(before, configResult.bgpFaults, options)
-  const baseReport = { cluster, folder, faults, judged: true, bgpFaults, warnings: standingFaults, unchecked: [] }
+  const [bgpFaults, trackFaults] = splitBgpFaults(before, configResult.bgpFaults, options)
+  const baseReport = { cluster, folder, faults, judged: true, bgpFaults, warnings: trackFaults, unchecked: [] }
   if ('faults' in configResult) {
     const noPrediction = { judged: false, changes: [], unchanged: 0, hold: null, afterConfirmation: [], dependsOnOrder: [] }
     return { ...baseReport, faults: [...messagesOf(configResult.faults), ...faults], ...noPrediction }
@@ -64,7 +64,7 @@ export function compareClusters(before: ClusterFacts | undefined, after: Cluster
   const dependsOnOrder = orderDependences(prediction, after)
   const warnings = [
     ...messagesOf(readConfig(checkableConfig(after.config, unread), predictedFacts).warnings), // Some depend on the predicted addresses.
-    ...standingFaults,
+    ...trackFaults,
     ...(isStanding ? [`in the cluster: ${holdMessage}`] : []),
     ...warnOfUnmetRequests(before, after, prediction, context),
     ...prediction.unmatched.map(({ object, message }) => `${object}: ${message}`),

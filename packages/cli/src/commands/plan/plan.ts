@@ -16,7 +16,7 @@ import {
   whyUnchecked,
 } from '@clarion/diagnosis'
 import { type FoundObjects, factsOf, objectsOf, placeInNamespace, type Sources, whyServerRefuses } from '@clarion/folder'
-import { BGP_KINDS, unknownIn } from '@clarion/kinds'
+import { BGP_KINDS, manifestWarnings } from '@clarion/kinds'
 import { CommandRefused } from '@clarion/program'
 import type { CommonOptions } from '../../options.ts'
 import type { Answer } from '../../output/answer.ts'
@@ -192,7 +192,7 @@ function withCaveats(report: PlanReport, connection: ClusterConnection, after: C
 }
 
 function warnOfMistakes({ misread, objects }: Manifests): readonly string[] {
-  return [...misread, ...objects.flatMap(unknownIn)]
+  return [...misread, ...objects.flatMap(manifestWarnings)]
 }
 
 function warnOfFamilies({ services }: ClusterFacts, written: ReadonlyMap<ServiceKey, WrittenFamilies>): readonly string[] {

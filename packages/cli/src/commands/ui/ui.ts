@@ -49,7 +49,7 @@ export async function runUi(options: UiOptions, print: (text: string) => void): 
     stream.refresh()
   }
   const inspect = async (): Promise<void> => {
-    if (connection.away !== undefined) return
+    if (connection.whyUnreachable !== undefined) return
     // The inspection is refused if, for example, a second installation has appeared. The UI then says that some checks have not
     // run.
     inspection = await inspectAgain(getSurvey(), options).catch((error: unknown) => {

@@ -5,7 +5,7 @@
  * test/apiserver/client/imitation.test.ts replays a history at kube-apiserver, and compares the answers.
  */
 import { isDeepStrictEqual } from 'node:util'
-import { mergePatch, type PlainObject, seconds, textAt } from '@clarion/kinds'
+import { mergePatch, type PlainObject, textAt, toMetaTime } from '@clarion/kinds'
 import type { Clock } from '@clarion/program'
 import { parsePath, type Selector, selectorOf, type Target } from './paths.ts'
 import { applyPatch, prepareForCreate } from './strategy.ts'
@@ -153,7 +153,7 @@ export class SimApiServer {
     if (target.name === undefined) return failure(422, 'Invalid')
     if (this.#collection(plural).has(keyOf(target))) return failure(409, 'AlreadyExists')
     const uid = `00000000-0000-4000-8000-${String(++this.#created).padStart(12, '0')}`
-    const metadata = { namespace, uid, creationTimestamp: seconds(this.#clock.now()) }
+    const metadata = { namespace, uid, creationTimestamp: toMetaTime(this.#clock.now()) }
     return { status: 201, body: this.#store(target, undefined, mergePatch(prepareForCreate(target, sent), { metadata })) }
   }
 

@@ -1,5 +1,5 @@
 import { SLOW_REMEDIES, type SlowInterface } from '@clarion/core'
-import { createLimit, lastingLog } from '@clarion/program'
+import { createLimit, deduplicatingLog } from '@clarion/program'
 import type { FromWorker, UnheardMember } from '../../protocol.ts'
 import type { AnnouncerOptions } from '../announcer.ts'
 
@@ -8,7 +8,7 @@ type WorkerLogOptions = Pick<AnnouncerOptions, 'clock' | 'log' | 'metrics'>
 /** Returns a function that turns the worker's messages into log lines and metrics. */
 export function createWorkerLog({ clock, log, metrics }: WorkerLogOptions): (message: FromWorker) => void {
   // This log does not repeat a line for as long as its fault lasts.
-  const lasting = lastingLog(log, clock)
+  const lasting = deduplicatingLog(log, clock)
   const linkLines = createLimit(LINK_LINES, 1 / 60)
   let lastUnheard = ''
   let lastSlow = ''

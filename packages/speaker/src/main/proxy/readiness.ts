@@ -17,7 +17,7 @@
 import type { ClusterFacts } from '@clarion/cluster'
 import type { BootWait, ServiceKey } from '@clarion/core'
 import type { Family } from '@clarion/inet'
-import { type Clock, type Log, lastingLog } from '@clarion/program'
+import { type Clock, deduplicatingLog, type Log } from '@clarion/program'
 
 /** The health checks of the service proxy. No method rejects. */
 export interface ProxyChecks {
@@ -63,7 +63,7 @@ export const MAX_WAITING = 32
 
 export class ProxyReadiness {
   readonly #options: ProxyReadinessOptions
-  readonly #lasting: ReturnType<typeof lastingLog>
+  readonly #lasting: ReturnType<typeof deduplicatingLog>
   readonly #listeners: Listener[] = []
   /** The Services with `externalTrafficPolicy: Local` that have an endpoint on this node. */
   readonly #servedHere = new Set<ServiceKey>()
@@ -82,7 +82,7 @@ export class ProxyReadiness {
   constructor(options: ProxyReadinessOptions) {
     this.#options = options
     const { checks, log, clock } = options
-    this.#lasting = lastingLog(log, clock)
+    this.#lasting = deduplicatingLog(log, clock)
     if (checks !== undefined && checks.uptimeMs < JUST_BOOTED_MS) this.#waitAfterBoot(checks)
   }
 

@@ -7,7 +7,16 @@
 import type { TableDelta, TableEntry } from '@clarion/core'
 import type { FailoverLink } from '@clarion/heartbeat'
 import { familyOf, type Ip, type Mac } from '@clarion/inet'
-import { canAsk, findGatewayToAsk, findRoute, hasAddress, isInSubnet, type Link, lacksIpv6, rankLink } from '@clarion/link/rules'
+import {
+  canProbe,
+  findGatewayToProbe,
+  findRoute,
+  hasAddress,
+  isInSubnet,
+  type Link,
+  lacksIpv6,
+  rankLink,
+} from '@clarion/link/rules'
 
 /** Limits the interface names remembered from advertisements. Beyond this number, all links count as selected. */
 const MAX_SELECTED = 1_000
@@ -138,8 +147,8 @@ export class Links {
       carrier: link.carrier,
       address: (link.addresses.find(({ ip }) => familyOf(ip) === 'ipv4') ?? link.addresses[0])?.ip,
       lacksIpv6: lacksIpv6(link),
-      canAsk: (ip) => canAsk(link, ip),
-      hasGateway: findGatewayToAsk(link) !== undefined,
+      canProbe: (ip) => canProbe(link, ip),
+      hasGateway: findGatewayToProbe(link) !== undefined,
       hasClients: hasAddress(link) || this.#named.has(link.name),
       gapMs: this.#gapOf(link),
     }))

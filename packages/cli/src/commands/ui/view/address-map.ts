@@ -3,7 +3,7 @@
  * which are consecutive addresses in the same state.
  */
 import { addressesOfStretch, type PlannedAddress, type PoolPlan, type PoolView, type Stretch } from '@clarion/core'
-import { type AddressRow, describeRow, listTeams, rangeText, toAddressRow } from '@clarion/diagnosis'
+import { type AddressRow, describePoolUsers, describeRow, rangeText, toAddressRow } from '@clarion/diagnosis'
 import { type Cell, formatCount, type PoolRow, STATE_WORDS, type Table } from '@clarion/ui'
 import { code, link, plain, soft, tabulate } from './cells.ts'
 
@@ -22,7 +22,7 @@ function describePool({ view: pool, ranges, counts }: PoolPlan, hasMap: boolean)
     const familyRanges = ranges.filter((range) => range.family === family)
     const stretches = hasMap ? familyRanges.flatMap((range) => range.stretches) : []
     const isSmall = Object.values(count).reduce((sum, n) => sum + n) <= MAX_GRID_ADDRESSES
-    const teams = listTeams(pool)
+    const teams = describePoolUsers(pool)
     const rangeTexts = familyRanges.slice(0, MAX_RANGES).map(({ written }) => written)
     if (familyRanges.length > MAX_RANGES) rangeTexts.push('…')
     const about = [rangeTexts.join(', ')]

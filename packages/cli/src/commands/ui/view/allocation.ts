@@ -4,7 +4,7 @@
  */
 
 import type { Change, ClusterFacts } from '@clarion/cluster'
-import { type AddressIndex, few, heldByReservation, quotaStatus, reservationStatusIn } from '@clarion/core'
+import { type AddressIndex, heldByReservation, joinFirstFew, quotaStatus, reservationStatusIn } from '@clarion/core'
 import {
   type Assignments,
   decideCluster,
@@ -52,10 +52,10 @@ function tabulateReservations(index: AddressIndex, { services }: ClusterFacts): 
     const { heldBy, conditions } = reservationStatusIn(index, reservation, facts)
     // Ready is bad when it is False, and every other condition when it is True.
     const fault = conditions.find(({ type, status }) => status === (type === 'Ready' ? 'False' : 'True'))
-    const purpose = mode === 'Exclude' ? 'excluded' : `for ${few(listReservedFor(reservation), ', ') || 'no Service'}`
+    const purpose = mode === 'Exclude' ? 'excluded' : `for ${joinFirstFew(listReservedFor(reservation), ', ') || 'no Service'}`
     const use = heldBy === undefined ? purpose : `${purpose}; used by ${heldBy}`
     const ranges = entries.map(({ written }) => written)
-    return [link('reservation', name), code(few(ranges, ', ')), fault === undefined ? soft(use) : bad(fault.reason)]
+    return [link('reservation', name), code(joinFirstFew(ranges, ', ')), fault === undefined ? soft(use) : bad(fault.reason)]
   })
   return tabulateBadFirst('Reservations', rows)
 }

@@ -12,8 +12,8 @@ const MAX_EVENT_CHARS = 600
 
 /** Returns no tables while the API server is unreachable, or for a folder-based cluster, which has neither pods nor events. */
 export async function tabulateBackends(service: ServiceView | undefined, survey: Survey): Promise<readonly Table[]> {
-  const { client, away } = survey.connection
-  if (service === undefined || client === undefined || away !== undefined) return []
+  const { client, whyUnreachable } = survey.connection
+  if (service === undefined || client === undefined || whyUnreachable !== undefined) return []
   const list = openLists(client)
   const [pods, events] = await Promise.all([readServicePods(service, list), readServiceEvents(service, list)])
   const eventRows = events

@@ -66,7 +66,7 @@ async function survey(manifests: string, said: Partial<SpeakersReport> = {}): Pr
     ...(await testCluster(manifests)),
     place: '',
     polled: new Set(),
-    away: undefined,
+    whyUnreachable: undefined,
   }
   const calm = { disagreements: [], unsteady: [], moves: [], sessions: [], silent: [], notes: [], isForbidden: false }
   const heard = { owners: reportOwners(connection, []), nodes: [N1], isLive: true, heardAt: AT, movesSince: AT }

@@ -13,10 +13,10 @@ import {
 } from '@clarion/diagnosis'
 import {
   type AddressRow,
+  type AttentionItem,
   countOf,
   formatCount,
   MAX_CARDS,
-  type Need,
   type NodeCard,
   type PeerRow,
   type SessionCount,
@@ -71,9 +71,9 @@ export function buildView(survey: Survey, lastView: View | undefined, now: numbe
     quotas: allocation.quotas,
     peers: listPeers(survey),
   }
-  if (connection.away === undefined) return view
+  if (connection.whyUnreachable === undefined) return view
   const since = new Date(connection.answeredAt ?? now).toISOString()
-  const more = `${connection.away} The page shows the last known state.`
+  const more = `${connection.whyUnreachable} The page shows the last known state.`
   return { ...(lastView ?? view), pace: 'not live', verdict: { level: 'unknown', title: 'Not known since', since, more } }
 }
 
@@ -125,7 +125,7 @@ function sumUpServices(announced: number, all: number, isLive: boolean): string 
  * Turns the troubles of one kind into entries of "Needs attention". Surplus entries are merged into one, so that they cannot push
  * other kinds off the page.
  */
-function listNeeds(troubles: readonly Trouble[]): readonly Need[] {
+function listNeeds(troubles: readonly Trouble[]): readonly AttentionItem[] {
   const needs = groupTroubles(troubles)
   if (needs.length <= MAX_NEEDS_OF_A_KIND) return needs
   const rest = needs.slice(MAX_NEEDS_OF_A_KIND - 1)

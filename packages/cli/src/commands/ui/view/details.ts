@@ -62,11 +62,11 @@ export async function describeSubject(
   page = 1,
 ): Promise<Details> {
   const { title = name, notes = [], troubles, pools = [], tables = [], command } = await describeOrRefuse({ kind, name }, survey)
-  const { away } = survey.connection
+  const { whyUnreachable } = survey.connection
   const isOwn = (trouble: Trouble) => trouble.name.kind === kind && trouble.name.text === name
   const details = aimAll({
     title,
-    notes: away === undefined ? notes : [`${away} This is the last known state.`],
+    notes: whyUnreachable === undefined ? notes : [`${whyUnreachable} This is the last known state.`],
     needs: groupTroubles(troubles ?? listProblems(listFindings(survey)).flat().filter(isOwn)),
     pools,
     tables: tables.map((table) => tabulatePage(table.title, table.rows, (row) => row, page)),
@@ -76,7 +76,11 @@ export async function describeSubject(
 
 async function describeOrRefuse({ kind, name }: Subject, survey: Survey): Promise<Description> {
   const { allocation, connection } = survey
-  if (['service', 'pool', 'address', 'reservation'].includes(kind) && allocation.isBlind && connection.away === undefined)
+  if (
+    ['service', 'pool', 'address', 'reservation'].includes(kind) &&
+    allocation.isBlind &&
+    connection.whyUnreachable === undefined
+  )
     return { notes: ['Objects that these details need cannot be read.'] }
   try {
     return await DESCRIBERS[kind](name, survey)

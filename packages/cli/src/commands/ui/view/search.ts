@@ -1,4 +1,4 @@
-import { few, lookUpAddress } from '@clarion/core'
+import { joinFirstFew, lookUpAddress } from '@clarion/core'
 import { parseIp } from '@clarion/inet'
 import { type Cell, formatCount, SERVICE_STATES, type ServiceFilter, type Table } from '@clarion/ui'
 import { describeAddressUse } from './address-map.ts'
@@ -56,11 +56,12 @@ function findByName(query: string, { allocation: { pools }, speakers }: Survey):
   }
   for (const { view: pool } of pools?.plan.pools ?? []) {
     if ([pool.name, ...pool.written].some(matches))
-      rows.push([link('pool', pool.name), code(few(pool.written, ', ')), soft('pool')])
+      rows.push([link('pool', pool.name), code(joinFirstFew(pool.written, ', ')), soft('pool')])
   }
   for (const { name, entries } of pools?.index.constraints.reserved.all() ?? []) {
     const ranges = entries.map(({ written }) => written)
-    if ([name, ...ranges].some(matches)) rows.push([link('reservation', name), code(few(ranges, ', ')), soft('reservation')])
+    if ([name, ...ranges].some(matches))
+      rows.push([link('reservation', name), code(joinFirstFew(ranges, ', ')), soft('reservation')])
   }
   for (const peer of new Set(speakers.sessions.map((session) => session.peer))) {
     if (matches(peer)) rows.push([link('peer', peer), plain(''), soft('BGP peer')])

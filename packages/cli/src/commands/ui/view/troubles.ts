@@ -5,7 +5,7 @@ import {
   adviseOnMissingCrd,
   arrangeByCause,
   CHECKS,
-  type Found,
+  type CheckFinding,
   hasOtherAnnouncer,
   isProblem,
   joinEvidence,
@@ -14,7 +14,7 @@ import {
   URGENCIES,
 } from '@clarion/diagnosis'
 import { isBgpKind } from '@clarion/kinds'
-import type { Cell, Need } from '@clarion/ui'
+import type { AttentionItem, Cell } from '@clarion/ui'
 import { code, link, plain } from './cells.ts'
 import type { Survey } from './survey.ts'
 
@@ -27,12 +27,12 @@ export interface Trouble {
   readonly command?: string
 }
 
-export const listFindings = (survey: Survey): readonly Found[] => runChecks(joinEvidence(survey, survey.inspection))
+export const listFindings = (survey: Survey): readonly CheckFinding[] => runChecks(joinEvidence(survey, survey.inspection))
 
 /**
  * Maps each node with a finding to its state, such as "link down". Its first finding wins, because that explains the later ones.
  */
-export const findNodeStates = (findings: readonly Found[]): ReadonlyMap<string, string> =>
+export const findNodeStates = (findings: readonly CheckFinding[]): ReadonlyMap<string, string> =>
   new Map(
     findings
       .toReversed()
@@ -40,7 +40,7 @@ export const findNodeStates = (findings: readonly Found[]): ReadonlyMap<string, 
   )
 
 /** Returns a sentence for the page's headline for each kind of problem, the most urgent first. */
-export function listHeadlines(survey: Survey, findings: readonly Found[]): readonly string[] {
+export function listHeadlines(survey: Survey, findings: readonly CheckFinding[]): readonly string[] {
   const byKind = [...Map.groupBy(findings.filter(isProblem), ({ kind }) => kind)]
   return URGENCIES.flatMap((wanted) =>
     byKind.flatMap(([kind, problems]) => {
@@ -51,7 +51,7 @@ export function listHeadlines(survey: Survey, findings: readonly Found[]): reado
 }
 
 /** Groups the problems by kind. A group comes after the group that causes it. */
-export const listProblems = (findings: readonly Found[]): readonly (readonly Trouble[])[] =>
+export const listProblems = (findings: readonly CheckFinding[]): readonly (readonly Trouble[])[] =>
   arrangeByCause(findings.filter(isProblem)).map((group) => group.map(toTrouble))
 
 function toTrouble({
@@ -63,7 +63,7 @@ function toTrouble({
   message,
   remedy: ownRemedy,
   causes: [cause],
-}: Found): Trouble {
+}: CheckFinding): Trouble {
   const fullRemedy = cause ? `solve its cause first: ${cause.name}, ${cause.state}` : (ownRemedy ?? '')
   // The remedy of a release hold ends in a kubectl command, which is split off so that the UI can offer to copy it.
   const [remedy = '', command] = kind === 'held-release' ? fullRemedy.split(/ (?=kubectl )/) : [fullRemedy]
@@ -78,7 +78,7 @@ function toTrouble({
   }
 }
 
-function nameCell(name: string, kind: Found['is']): Cell {
+function nameCell(name: string, kind: CheckFinding['is']): Cell {
   if (kind === undefined) return plain(name)
   return kind === 'address' ? code(name) : link(kind, name)
 }
@@ -86,7 +86,7 @@ function nameCell(name: string, kind: Found['is']): Cell {
 /**
  * Lists the findings that are no problems, but have a fix. A Service without ready pods is omitted until its workload was read.
  */
-export const listWarnings = ({ inspection }: Survey, findings: readonly Found[]): readonly Trouble[] =>
+export const listWarnings = ({ inspection }: Survey, findings: readonly CheckFinding[]): readonly Trouble[] =>
   findings
     .filter(
       (finding) =>
@@ -157,7 +157,7 @@ function findUnreachableSpeakers({ connection, speakers: { isForbidden, isLive, 
 const MAX_REASON_CHARS = 600
 
 /** Troubles with the same words become one entry, with the time of the oldest. */
-export function groupTroubles(troubles: readonly Trouble[]): readonly Need[] {
+export function groupTroubles(troubles: readonly Trouble[]): readonly AttentionItem[] {
   const groups = Map.groupBy(troubles, ({ state, message, remedy }) => `${state} ${message} ${remedy}`)
   return [...groups.values()].flatMap((group) =>
     group.slice(0, 1).map(({ state, message, remedy, command }) => ({

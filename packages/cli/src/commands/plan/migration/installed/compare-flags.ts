@@ -1,7 +1,7 @@
 /**
  * Finds the flags that an operator has added to MetalLB's containers, and that Clarion's manifest (the "base") would overwrite.
  */
-import { boolean, COMMON_FLAGS, type Flag, integer, oneOf, parseFlags, text, together } from '@clarion/program'
+import { boolean, COMMON_FLAGS, checkFlagCombination, type Flag, integer, oneOf, parseFlags, text } from '@clarion/program'
 import {
   CONTAINER_PATH,
   type Difference,
@@ -179,7 +179,7 @@ function whyRefused({ name, value, program: { role, flags } }: FlagUse): string 
   const knownFlags = { ...Object.fromEntries(carried), ...COMMON_FLAGS }
   // Cipher suites are valid only together with the version of TLS.
   const context = name === 'tls-cipher-suites' ? [`--tls-min-version=${flags.get('tls-min-version') ?? ''}`] : []
-  const parsed = together(role, parseFlags(role, '', knownFlags, [...context, `--${name}=${value}`], {}))
+  const parsed = checkFlagCombination(role, parseFlags(role, '', knownFlags, [...context, `--${name}=${value}`], {}))
   if ('exit' in parsed && Object.hasOwn(knownFlags, name)) return `would be refused by Clarion's ${parsed.text}`
   if ('exit' in parsed || parsed.warnings.length > 0) return 'has no equivalent in Clarion: leave it out'
   return undefined
