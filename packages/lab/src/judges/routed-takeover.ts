@@ -23,7 +23,7 @@ export interface TrialTerms {
   readonly settleMs: number
   /** A longer outage counts as infinite. */
   readonly patienceMs: number
-  /** Changes the network just before the fault. */
+  /** Makes the network stricter just before the fault, such as a router that drops gratuitous ARP from then on. */
   readonly harden?: () => unknown
 }
 
@@ -40,11 +40,12 @@ export async function measureFlows(lan: Lan, flows: readonly Flow[], terms: Tria
   const listAnswerers = (): readonly unknown[] => [...new Set(meters.filter(isServed).map(getAnswerer))]
   const hasOneOwner = async (): Promise<boolean> => listAnswerers().length === 1
   await eventually('one node to serve clients', hasOneOwner, START_WITHIN_MS)
+  // A timeout is no error here: a flow that is still unserved gets NaN below.
   await Promise.allSettled([eventually('all clients to be served', async () => meters.every(isServed), patienceMs)])
   await sleep(settleMs)
   await eventually('one node to serve the clients still', hasOneOwner, START_WITHIN_MS)
   const owner = lan.node(String(listAnswerers()[0]))
-  await Promise.all(meters.map((meter) => meter.lap()))
+  await Promise.all(meters.map((meter) => meter.lap())) // discards the gaps of the start
   await terms.harden?.()
   const outages = meters.map(async (meter) => {
     if (!isServed(meter)) return Number.NaN
@@ -59,6 +60,7 @@ export async function measureFlows(lan: Lan, flows: readonly Flow[], terms: Tria
 }
 
 export interface TableMove {
+  /** The number of entries that pointed to the node before it died. */
   readonly moved: number
   /** The number of the router's entries that still point to the dead node at the end. */
   readonly stale: number
@@ -92,6 +94,7 @@ export async function measureTable(
   return { moved, stale, ms: stale > 0 ? Number.POSITIVE_INFINITY : performance.now() - from }
 }
 
+/** Imitates a power loss by dropping all frames on the host's eth0. The carrier stays, and so do its processes. */
 export function powerOff({ ns }: Host): void {
   const chain = (hook: string): string => `chain ${hook} { type filter hook ${hook} device eth0 priority 0; policy drop; }`
   run('ip', ['netns', 'exec', ns, 'nft', '-f', '-'], `table netdev off { ${chain('ingress')}; ${chain('egress')}; }`)

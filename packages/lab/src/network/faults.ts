@@ -21,7 +21,7 @@ export interface Faults {
   loseGossip(from: Host): Mend
   /** ARP sent by the host is lost; without a host, all ARP on the LAN. */
   loseArp(from?: Host): Mend
-  /** ARP sent by the host is lost if it names another sender than the host's MAC. */
+  /** Imitates Dynamic ARP Inspection: drops the host's ARP frames whose sender is not its own MAC. */
   inspectArp(from: Host): Mend
   /** Drops this share of the host's frames at random. `percent` must be a whole number. */
   lose(from: Host, percent: number): Mend

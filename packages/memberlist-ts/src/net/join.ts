@@ -29,7 +29,7 @@ export function join(exchanges: Exchanges, texts: readonly string[], rules: Join
     const onAbort = () => {
       targets.length = 0
       reject(signal?.reason)
-      cancel()
+      cancel() // This leads to `finish`, which cannot change the rejected promise.
     }
     const fail = (text: string, reason: string) => {
       errors.push(new Error(`${text}: ${reason}`))

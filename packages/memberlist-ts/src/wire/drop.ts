@@ -1,6 +1,7 @@
 /**
  * Why bytes were dropped. Log field, metric label and tests share this value; each has its row in PROTOCOL.md#hostile-input.
  */
+
 export type MsgpackDrop =
   | 'gossip-msgpack-truncated'
   | 'gossip-msgpack-wrong-type' // also 0xc1, which is never valid
@@ -10,8 +11,8 @@ export type MsgpackDrop =
 
 export type LabelDrop =
   | 'gossip-label-malformed' // truncated, or of no length
-  | 'gossip-label-mismatch' // another one, or a missing or unexpected one
-  | 'gossip-label-doubled'
+  | 'gossip-label-mismatch' // the sender's label differs from ours, or only one side has a label
+  | 'gossip-label-doubled' // a second label header follows the first
 
 export type SealDrop =
   | 'gossip-encryption-version-unknown'
