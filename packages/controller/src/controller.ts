@@ -17,7 +17,8 @@ export async function runController(flags: ControllerFlags, warnings: readonly s
 
   use({ stop: () => cluster.close() })
   const probes = use(await serveProbes(context, stop))
-  use(runWebhooks(context, probes)) // They drain from SIGTERM on, and are awaited only after the Lease is released.
+  // The webhooks drain from SIGTERM on. They are awaited only after the Lease is released, so that a successor can lead meanwhile.
+  use(runWebhooks(context, probes))
   await runClusterParts(context, probes, probePort, stop)
 }
 
