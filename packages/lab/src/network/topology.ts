@@ -26,7 +26,10 @@ export interface LanPrefixes {
   /** The first 24 bits of the LAN's IPv4 addresses, and the first 64 of its IPv6 addresses. */
   readonly ipv4: string
   readonly ipv6: string
-  /** The CIDRs for Service IPs. Every node accepts packets for them, but no kernel answers ARP or NDP for them. */
+  /**
+   * The CIDRs for Service IPs. They lie in the LAN's subnets, so that the client resolves them by ARP or NDP. Every node accepts packets
+   * for them, but no kernel answers those requests.
+   */
   readonly pools: readonly string[]
 }
 
