@@ -113,5 +113,6 @@ export function describeHeldRelease({ token, lost, assigned, because }: ReleaseH
   }
 }
 
+/** Reports print this before everything else, because a release hold lasts until the operator acts. */
 export const renderHeldRelease = (held: Reason | null): string =>
   held === null ? '' : `${held.why}: ${held.message}\n  Fix: ${held.remedy}\n\n`
