@@ -1,4 +1,4 @@
-/** Defines all commands with their arguments and options. Their summaries, examples and exit codes are in help.ts. */
+/** Defines the commands with their arguments and options. Their summaries, examples and exit codes are in help.ts. */
 
 import { ADDRESS_STATES } from '@clarion/core'
 import {

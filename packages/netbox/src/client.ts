@@ -1,4 +1,4 @@
-/** Requests to NetBox's REST API: one at a time, bounded in time and size, never redirected and never repeated. */
+/** Requests to NetBox's REST API. They are bounded in time and size, follow no redirect, and are not retried. */
 import { once } from 'node:events'
 import * as http from 'node:http'
 import * as https from 'node:https'

@@ -3,7 +3,8 @@
  * an AddressReservation, and records in NetBox the IPs that the cluster uses. All its state is in the exclusion, so it may be killed at any
  * request. docs/design/netbox.md says why it is a separate command.
  *
- * - A pass reads everything before it writes. It fails if nothing has the tag, because a missing permission gives an empty list and no error.
+ * - A pass reads all data of a tag before it writes any. It fails if nothing has the tag, because a missing permission gives an empty
+ *   list and no error.
  * - The exclusion is written before the records, so that a slow or read-only NetBox cannot delay the closing of an IP.
  * - The plan ignores the exclusions of earlier passes. Otherwise an IP that was closed once could stay closed forever.
  * - Updates and deletions send `If-Match`, because a person may take a record over between the read and the write.
@@ -15,7 +16,8 @@
  * - A custom field counts as a person's data only if the token can read its default. NetBox fills in defaults, so every record would count.
  * - A record with this cluster's tag and another cluster's ID does not close an IP that was restored from a backup. A controller of 0.5
  *   would refuse the restored Service.
- * - A pass does not undo the status `deprecated`. A ping scanner would set it again, and each repair adds to NetBox's change log.
+ * - A pass leaves the status `deprecated` until the IP's use changes. A ping scanner would set it again, and each repair adds to NetBox's
+ *   change log.
  */
 
 import { type ClusterFacts, indexedFacts } from '@clarion/cluster'
@@ -72,6 +74,10 @@ export interface PassOptions {
 }
 
 export interface ChangeRow {
+  /**
+   * In the cluster, `close` excludes IPs, `open` ends that, `keep` stops their automatic assignment, and `grow` adds them to a
+   * pool. The other actions change a record in NetBox.
+   */
   readonly action: 'close' | 'keep' | 'open' | 'grow' | RecordChange['do']
   readonly addresses: string
   /** The status of the NetBox record, or null for a change in the cluster. */
@@ -176,6 +182,7 @@ function choosePools(
   })
 }
 
+/** Syncs the pools of one tag: it writes their exclusions, then NetBox's records, and then grows the pools. */
 async function syncTag(tag: string, facts: Omit<PassFacts, 'netbox' | 'now'>, pass: Pass): Promise<void> {
   const { cluster, ask, options, result } = pass
   const readAndPlan = async () => planPass({ ...facts, netbox: await readNetBox(ask, tag), now: options.now() })
@@ -193,6 +200,7 @@ async function syncTag(tag: string, facts: Omit<PassFacts, 'netbox' | 'now'>, pa
     for (const span of growth) result.changes.push(rowOfPool('grow', span, `pool ${pool.view.name}`))
     if (lost > 0n)
       result.notes.push(`The exclusion of the pool ${pool.view.name} is full, so it also excludes ${lost} available addresses.`)
+    // A refused write is recorded on the pool of its IP. If none of these pools has the IP, it is recorded on all of them.
     const otherPoolRanges = joinSpans(pools.flatMap((other) => (other === poolPlan ? [] : other.pool.ranges)))
     const refusedHere = refused.filter(({ address }) => spansWithin(otherPoolRanges, spanOf(address)).length === 0)
     if (!options.dryRun) await recordSuccess(pool.view.name, [...poolPlan.conflicts, ...refusedHere], otherClusters, pass)
@@ -217,8 +225,9 @@ const rowOfPool = (action: ChangeRow['action'], span: Span, detail: string): Cha
 })
 
 /**
- * Writes a pool's closed and kept IPs, and adds the differences to the result. The last pass's time and conflicts stay in the
- * report for now.
+ * Writes into a pool's exclusion which IPs NetBox forbids (`closed`), and which must not be assigned automatically (`kept`). It
+ * adds a row to the result for each difference. The exclusion also stores the time and conflicts of the previous sync, which stay
+ * until `recordSuccess` replaces them.
  */
 async function updateExclusion({ pool, growth, closed, kept, lists }: PoolChanges, pass: Pass): Promise<void> {
   const { name } = pool.view
@@ -227,6 +236,7 @@ async function updateExclusion({ pool, growth, closed, kept, lists }: PoolChange
   const emptyReport = { pool: `${pass.cluster.namespace}/${name}`, conflictCount: 0, conflicts: [] }
   if (!pass.options.dryRun) await storeIfChanged(name, addresses, { ...(report ?? emptyReport), closed, kept, ...lists }, pass)
   const poolRanges = [...pool.ranges, ...growth]
+  // Ranges outside the pool get no row, such as the placeholder of an empty exclusion.
   const subtractWithinPool = (from: readonly Span[], to: readonly string[]) =>
     subtractSpans(from, [...parseSpans(to), ...subtractSpans(from, poolRanges)])
   for (const [entry, why] of Object.entries(closed))
@@ -250,6 +260,7 @@ async function storeIfChanged(
   stored.set(pool, { addresses, report })
 }
 
+/** Stores the time and conflicts of this sync in the pool's exclusion. A recent time is left as it is, to save a write. */
 async function recordSuccess(
   pool: string,
   allConflicts: readonly Conflict[],

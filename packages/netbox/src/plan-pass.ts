@@ -51,8 +51,8 @@ export interface PassFacts {
   /** The cluster's own id, and perhaps that of the cluster which it replaces. */
   readonly clusterIds: readonly [string, ...string[]]
   /**
-   * The `kept` entries of the last pass, from all pools. They remember which Service had a released IP, which its record no
-   * longer says.
+   * The IPs that the last pass has withheld from automatic assignment, in all pools. Each entry remembers which Service had the
+   * IP, which the record of a released IP no longer says.
    */
   readonly keptBefore: ReadonlyMap<string, KeptEntry>
   readonly mayGrow: boolean
@@ -76,6 +76,7 @@ export interface PoolChanges extends Exclusion {
   readonly pool: PoolPlan
   /** These addresses are appended to the pool. */
   readonly growth: readonly Span[]
+  /** The IPs that are not assigned automatically, because their records carry the data of a person or of a former cluster. */
   readonly kept: Readonly<Record<string, KeptEntry>>
   /** The further fields of the exclusion's report. */
   readonly lists: Pick<NetBoxReport, 'foreign' | 'blocked' | 'seen' | 'refills'>
@@ -143,6 +144,7 @@ function buildLedger({ netbox, plan, clusterIds, keptBefore }: PassFacts): Ledge
   const { ours = [], given = [], former = [], foreign = [] } = byOwner
   const areas = mapAreas(netbox, foreign)
   const grantOf = (ip: Ip) => spansWithin(areas, spanOf(ip)).find((area) => 'grant' in area)?.grant
+  // A closed IP has no grant to compare with, so its record passes.
   const isInItsVrf = (record: IpRecord) => (grantOf(record.ip) ?? record).vrf === record.vrf
   const isOfMachine = (record: IpRecord) => isOfAnotherMachine(record, netbox.tag)
   // In a Map the last entry wins, so this order keeps the oldest of several records for one IP.
@@ -233,6 +235,7 @@ function chooseSpares(pool: PoolPlan, { areas, ours, kept }: Ledger, { clusterId
   })
 }
 
+/** Computes the exclusion of one pool, the AddressReservation that keeps the controller from assigning its closed IPs. */
 function planPool(
   pool: PoolPlan,
   growth: readonly Span[],
@@ -274,6 +277,7 @@ function findConflicts(stretch: Stretch, closed: readonly Closure[]): readonly C
   })
 }
 
+/** Compares the wanted `uses` with our records, and returns the writes that make NetBox match, the most urgent first. */
 function listChanges(uses: ReadonlyMap<Ip, Use>, ledger: Ledger, { clusterIds, now }: PassFacts): readonly RecordChange[] {
   const { ours, allOurs, given, grantOf } = ledger
   const describe = (ip: Ip, use: Use) => {

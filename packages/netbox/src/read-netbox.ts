@@ -150,6 +150,7 @@ const customFieldsSchema = z.object({ results: z.array(z.object({ name: z.string
 export const contains = (outer: Span, inner: Span): boolean =>
   outer.family === inner.family && outer.first <= inner.first && inner.last <= outer.last
 
+/** Reads the blocks with the tag, then the blocks and records within them, and then any tagged records that lie elsewhere. */
 export async function readNetBox(ask: AskNetBox, tag: string): Promise<NetBoxFacts> {
   const blocks = new Map<string, Block>()
   const records = new Map<number, IpRecord>()

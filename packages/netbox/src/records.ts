@@ -53,7 +53,7 @@ export const hasPersonsData = (record: IpRecord): boolean => record.isExtended |
 /**
  * Whose a record is:
  *
- * - `ours`: this cluster wrote it. A sync changes only these.
+ * - `ours`: this cluster wrote it, or the cluster that --adopt names. A sync changes only these.
  * - `given`: a person has recorded the IP for this cluster.
  * - `former`: another cluster wrote it with our tag, and we have the IP from a backup, or for the same Service.
  * - `foreign`: any other record. Only these keep the cluster from using their IP.

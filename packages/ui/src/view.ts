@@ -141,7 +141,7 @@ export interface PoolRow {
   /** A line with the pool's ranges, and the namespaces or Services that may use it. */
   readonly about: string
   readonly counts: Readonly<Record<AddressState, number>>
-  /** The map of a small pool, which is drawn with a cell for each address. It is empty for a large pool. */
+  /** The map of a small pool, which is drawn with a cell for each address. It is empty for a large or folded pool. */
   readonly grid: readonly MapStretch[]
   /** For a large pool, a table of its first runs of consecutive addresses in the same state. */
   readonly stretches: Table
@@ -182,7 +182,7 @@ export interface Choice {
 
 export interface PeerRow extends SessionCount {
   readonly name: string
-  /** The router's address and AS number. It is empty if the user may not read BGPPeers. */
+  /** The router's address, interface or gateway, and its AS number. It is empty if the BGPPeer is unreadable or refused. */
   readonly router: string
 }
 

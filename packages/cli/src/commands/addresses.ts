@@ -43,7 +43,7 @@ export interface AddressFilter {
 /** The output of `clarion addresses -o json`. */
 export interface AddressReport {
   readonly addresses: readonly AddressRow[]
-  /** Explains the release hold, if the controller is blocking a mass release. */
+  /** Set while the controller waits for the operator to confirm that many Services may lose their addresses. */
   readonly held: Reason | null
   readonly notes: readonly string[]
 }
@@ -87,7 +87,7 @@ function listOffered(
     ownReservations.some((reservation) => reservation === stretch.reservation),
   )
   if (ownStretches.length > 0) return ownStretches.filter(({ stretch }) => stretch.state === 'reserved')
-  // "Pinned" pools are restricted to some namespaces or Services, and "open" ones are not.
+  // Both lists have only pools with autoAssign. `pinned` ones have a spec.serviceAllocation, and `open` ones serve all Services.
   const { pinned = [], open = [] } = index.pools ?? {}
   const poolOrder =
     pools.length > 0 ? pools : [...(serviceNamespace === undefined ? [] : pinned), ...open].map(({ name }) => name)
@@ -96,6 +96,7 @@ function listOffered(
   )
 }
 
+/** Flattens the address plan. The addresses that Services use outside every pool come first. */
 export function listStretches({ plan }: Pick<PoolSurvey, 'plan'>): readonly PlannedAddress[] {
   return [
     ...plan.outside.map((stretch) => ({ pool: undefined, stretch })),

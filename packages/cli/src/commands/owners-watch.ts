@@ -57,6 +57,7 @@ export async function watchOwners(options: CommonOptions, write: (text: string) 
       nextChange = Promise.withResolvers()
       const [fullReport, at] = [feed.report(), new Date().toISOString()]
       const report = { ...fullReport, owners: fullReport.owners.filter((owner) => isInScope(owner, connection)) }
+      // Without speakers and without their status objects, an IP's owner is shown as "unknown" instead of "nobody".
       const isBlind = !report.isLive && cannotSeeOwners(connection)
       const events = aimAll(findEvents(report, listClusterNotes(connection), at))
       const hasTable = isFirst && (output === 'table' || output === 'wide')

@@ -21,7 +21,7 @@ export interface PoolReports {
   readonly pools: readonly PoolReport[]
   /** The rows of `clarion addresses`. */
   readonly plan: readonly AddressRow[]
-  /** A mass release that waits for its confirmation. */
+  /** Set while the controller waits for the operator to confirm that many Services may lose their addresses. */
   readonly held: Reason | null
   /** Remarks on the report, such as objects that cannot be read. A missing pool may be one of those. */
   readonly notes: readonly string[]

@@ -31,7 +31,8 @@ const CLARION_COMMAND =
 
 /**
  * Returns builders of commands for the cluster of `options`. A clarion command repeats -n and --lb-class if the user has typed
- * them (`options.given`). Without that set, it names the namespace, and the class if there is one.
+ * them (`options.given`), but not a -n that names a namespace of Services. Without `given`, it names Clarion's namespace, and the
+ * class if there is one.
  */
 export function commandsAt(options: Partial<ClusterOptions>): ClusterCommands {
   const { cluster, kubeconfig, context, namespace = USUAL_NAMESPACE, lbClass, given } = options

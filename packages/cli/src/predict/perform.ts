@@ -48,6 +48,7 @@ type ClaimOutcome = Omit<ClaimView, 'resourceVersion'> | 'deleted' | 'refused'
 
 const ASSIGNED = { phase: 'Assigned', cooldown: undefined } as const
 
+/** Returns the claim after the write. `rest-claim` starts the cooldown of a released address, and `end-rest` ends it. */
 function changeClaim(claim: ClaimView | undefined, effect: ClaimEffect, { version, now }: Moment): ClaimOutcome {
   if (effect.do === 'claim-address') {
     const { address, pool, sharing } = effect

@@ -1,6 +1,9 @@
 /**
  * Predicts the controller's final state after some edits. The main prediction assumes that they arrive together. In a cluster
  * they arrive one by one, and the writes for different Services overtake each other, so other orders are simulated too.
+ *
+ * A "release hold" means that many Services would lose their addresses, so the controller waits for the operator's confirmation.
+ * These Services are "held", and are listed in `releaseHold.lost`.
  */
 import { isDeepStrictEqual } from 'node:util'
 import { type Decision, findUnmatched, isSameSet, type ServiceKey, type Unmatched } from '@clarion/core'
@@ -60,9 +63,12 @@ interface Simulated {
 }
 
 /**
- * Simulates the order that the plan reports: normally all edits at once. But an operator relies on a predicted release hold, so
- * it must not depend on luck. If held Services are edited too, they may give up their addresses first, or right after a new pool
- * that they request. Too few may then remain for a hold, and those lose their addresses. In that case this order is reported.
+ * Simulates the order that the plan reports: normally all edits at once. But a release hold is reported only if it also survives
+ * two unlucky orders, because the operator relies on its protection.
+ *
+ * For example, a change deletes a pool, and moves most of its Services to another one. If those Services move first, too few
+ * remain for a hold, and the rest lose their addresses unasked. The second unlucky order creates new objects before that, since
+ * the Services may request a new pool.
  */
 function simulateReportedOrder(scene: Scene, edits: readonly Edit[]): Simulated {
   const simulate = (...groups: readonly (readonly Edit[])[]): Simulated => {

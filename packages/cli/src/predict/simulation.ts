@@ -75,8 +75,10 @@ export class Simulation {
   readonly #otherAllocatorActive: boolean
   /** The work queue: Services that must be planned again. */
   readonly #marked: Set<ServiceKey>
+  /** For each Service, the writes that are planned but not done yet. */
   readonly #openWrites = new Map<ServiceKey, readonly Effect[]>()
   readonly #decisions = new Map<ServiceKey, Decision>()
+  /** The controller's protection against lost addresses: it delays releases, and blocks a mass release until it is confirmed. */
   readonly #guard: ReleaseGuard
   /** Whether the Services that wait for an address should get another try. */
   #isAddressFreed = false
@@ -132,6 +134,7 @@ export class Simulation {
     if (changesConfig) this.#configure()
   }
 
+  /** Plans the queued Services, except those whose earlier writes are still open. */
   planMarked(): void {
     if (this.#isAddressFreed) this.#mark(this.#index.waiting)
     const keys = [...this.#marked].filter((key) => !this.#openWrites.has(key))
@@ -139,7 +142,7 @@ export class Simulation {
     const safety = { factsComplete: after.complete, otherAllocatorActive: this.#otherAllocatorActive }
     const withhold = (intent: Intent) => this.#guard.whyWithheld(intent, safety)
     const planned = plan({ services: this.#objects.services, index: this.#index, lbClass, now, withhold }, keys)
-    this.#isAddressFreed = planned.unplanned
+    this.#isAddressFreed = planned.unplanned // An address that was planned for a Service, but never written, is free again.
     for (const [key, decision] of planned.decisions) {
       this.#marked.delete(key)
       const earlier = this.#decisions.get(key)
@@ -193,7 +196,7 @@ export class Simulation {
     return { decisions: new Map(this.#decisions), releaseHold, index: this.#index }
   }
 
-  /** The operator confirms the release that is held. */
+  /** Acts as the operator who confirms a blocked mass release. */
   confirmRelease(): void {
     this.#guard.evaluateLosses() // The token depends on claims, which may have been written since.
     this.#confirmedToken = this.#guard.state.releaseHold?.token
@@ -266,5 +269,6 @@ function mergeDecisions(earlier: Decision | undefined, later: Decision): Decisio
   if (earlier?.decision === 'Cleared' && later.decision === 'NotOurs') return earlier
   const lost = earlier !== undefined && 'lost' in earlier ? earlier.lost : undefined
   if (lost === undefined || !('ips' in later)) return later
+  // A Service that has lost one address and now "keeps" another has, on the whole, been granted a new one.
   return later.decision === 'Kept' ? { ...later, decision: 'Granted', how: 'Claimed', lost } : { ...later, lost }
 }

@@ -7,7 +7,7 @@ import { linkTo } from './navigation.ts'
 import { More, Names, Sessions, Text } from './parts.tsx'
 
 const TILES_IN_ROW = 10
-/** The shade of the tile with the most addresses. */
+/** The shade of the tile with the most addresses. Other shades fall with the cube of the count, so small differences show. */
 const DARKEST_PERCENT = 38
 const ARROW_STEPS: Readonly<Record<string, number>> = { ArrowLeft: -1, ArrowUp: -1, ArrowRight: 1, ArrowDown: 1 }
 

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 
-/** npm and sudo forward the SIGINT that the terminal has already sent. A repetition within this time is therefore ignored. */
+/** npm and sudo forward the SIGINT that the terminal has already sent. A second signal within this time is therefore ignored. */
 const REPEATED_WITHIN_MS = 1_000
 
 export interface CtrlC {

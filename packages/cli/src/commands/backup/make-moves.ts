@@ -40,6 +40,7 @@ export interface MadeMoves extends Pick<MovePlan, 'moves' | 'sideEffects' | 'pre
   readonly interruption: Interruption | null
 }
 
+/** Orders the moves, and polls the cluster until they are done, make no more progress, or are interrupted by Ctrl-C. */
 export async function makeMoves(firstPlan: MovePlan, backup: Backup, cluster: MovingCluster): Promise<MadeMoves> {
   const { stop } = cluster
   const plans: MovePlan[] = []
@@ -99,9 +100,11 @@ function listMadeMoves(
   const planned = new Map(plans.flatMap(({ moves }) => moves.map((move) => [move.service, move] as const)))
   const moves = [...planned.values()].flatMap((move) => {
     const isOrdered = move.to.some((ip) => end.claims.get(ip)?.move?.to.has(move.service))
+    // A Service that does not exist is reported only if a claim still keeps an address for it.
     if (!end.services.has(move.service) && !isOrdered) return []
     const from = start.services.get(move.service)?.ips ?? []
     const to = end.services.get(move.service)?.ips ?? move.to
+    // The Service has not reached its saved addresses. In a swap, for example, it first moves to a free one.
     const isMidway = move.reason === 'Returns' && !isSameSet(to, move.to)
     return isSameSet(from, to) ? [] : { ...move, from, to, reason: isMidway ? 'MakesWay' : move.reason }
   })

@@ -21,8 +21,9 @@ import { factsAfter, indexFacts, type RestoreContext, standInFor } from './resto
 export type Outranked = ReadonlyMap<Ip, ReadonlyMap<ServiceKey, Refusal>>
 
 /**
- * Records in each saved claim what must not outrank it. A Service keeps its address when that is reserved for others, so the
- * claim overrides the reservations that already covered it in the backup. It may also override a node that has the address.
+ * Records in each saved claim its "overrides": the reservations, or the node, that must not outrank it. A Service keeps an
+ * address that is later reserved for others, so a reservation that already covered the address in the backup is no new obstacle.
+ * OF_NODE and OF_NETBOX are the names by which an override refers to a node and to NetBox.
  */
 export function noteOverrides(saved: readonly Saved[], facts: ClusterFacts, context: RestoreContext): readonly Saved[] {
   const nodeIps = findIntendedNodeIps(saved, facts, context)
@@ -39,8 +40,8 @@ export function noteOverrides(saved: readonly Saved[], facts: ClusterFacts, cont
 }
 
 /**
- * Returns the saved addresses of nodes that some Service will have in any case, so that a refusal would protect nothing. Either a Service
- * has the address now, or the backup leaves no other one free in its pool.
+ * Returns the saved addresses that a node has too, but that some Service gets in any case: a Service uses the address now, or the
+ * backup leaves no other one free in its pool. Refusing such a claim would not protect the node.
  */
 function findIntendedNodeIps(saved: readonly Saved[], facts: ClusterFacts, { lbClass, now }: RestoreContext): ReadonlySet<Ip> {
   const claims = new Map(saved.filter(isSavedClaim).map(({ claim }) => [claim.address, claim]))

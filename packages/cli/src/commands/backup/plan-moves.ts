@@ -1,6 +1,9 @@
 /**
- * Plans the moves that give Services the addresses of the backup, although they have others by now. It simulates the controller,
- * drops the Services that would not get their addresses, and repeats that until all remaining ones do.
+ * Plans `clarion restore --move`, which gives Services the addresses of the backup although they have others by now. It simulates
+ * the controller, drops the Services that would not get their addresses, and repeats that until all remaining ones do.
+ *
+ * For example, web had 192.0.2.1, and a newer Service has that address now. Then web is "returning", and the newer Service is
+ * "evicted" to a free address. The "order" is the AddressClaim of 192.0.2.1 with a `move` that says both.
  */
 
 import type { ClusterFacts } from '@clarion/cluster'
@@ -43,6 +46,7 @@ export function planMoves(backup: Backup, facts: ClusterFacts, context: RestoreC
   for (;;) {
     const orders = orderMoves(backup, returning, index, context.now)
     const claims = new Map([...facts.claims, ...orders.map((claim) => [claim.address, claim] as const)])
+    // `factsAfter` without new objects only makes a copy of the facts that can be spread.
     const simulated = orders.length === 0 ? baseline : simulateRestore(backup, { ...factsAfter(facts, [], 0), claims }, context)
     const hopeless = findHopeless(simulated, returning)
     for (const key of hopeless) returning.delete(key)

@@ -87,6 +87,7 @@ export function simulateRestore(
   const serviceOrStandIn = (key: ServiceKey) => facts.services.get(key) ?? standInFor(key, claimsOf(key), lbClass)
   const services = new Map([...facts.services, ...byService.keys().map((key) => [key, serviceOrStandIn(key)] as const)])
   const after = { ...factsAfter(facts, [], now), services, config: withoutServiceSelectors(facts.config) }
+  // CLAIM_WAITS_MS are the five minutes for which a restored claim blocks its address although its Service is missing.
   const scene = { before: facts, after, lbClass, now: now + CLAIM_WAITS_MS, assumesSync: true }
   const simulation = new Simulation(scene)
   const predictions: AddressPrediction[] = []
@@ -118,24 +119,28 @@ function describeSuccess(address: Ip, simulated: SimulatedService, facts: Cluste
   const losesAddress = decision !== undefined && 'lost' in decision && decision.lost !== undefined
   if (view.ips.includes(address) && (getsAddress || !losesAddress)) return success('Has', 'it has the address')
   if (!getsAddress) return undefined
-  const caveat = describeCaveat(address, index)
-  if (facts.services.has(view.key)) return success('Gets', `it gets the address${caveat}`)
+  const restriction = describeRestriction(address, index)
+  if (facts.services.has(view.key)) return success('Gets', `it gets the address${restriction}`)
   // The Service does not exist yet. Unless a claim keeps the address for it, another Service could take the address first.
   const claim = facts.claims.get(address)
   const until = awaitsUntil(claim, view, now) ?? (claim?.cooldown?.for === view.key ? claim.cooldown.until : undefined)
   const isOfNode = 'node' in (outranked.get(address)?.get(view.key) ?? {}) // The stand-in got it only by its request.
   if (until === undefined || isOfNode) return undefined
   const when = until === now + RESTORED_COOLDOWN_MS ? 'within a day' : `before ${timeText(until)}`
-  return success('Awaited', `it gets the address if you create it ${when}${caveat}${describeFullQuota(address, simulated)}`)
+  return success('Awaited', `it gets the address if you create it ${when}${restriction}${describeFullQuota(address, simulated)}`)
 }
 
+/** Returns a sentence to append if the namespace's quota is full, and otherwise an empty text. */
 function describeFullQuota(address: Ip, { view: { namespace }, index }: SimulatedService): string {
   const refusal = index.constraints.counts.whyNotGainAny(index.poolAt(address)?.name ?? '', familyOf(address), namespace)
   if (refusal?.why !== 'QuotaExceeded') return ''
   return `. Its claim counts in the full quota ${refusal.quota}, but blocks other Services of ${namespace} for only five minutes`
 }
 
-function describeCaveat(address: Ip, index: AddressIndex): string {
+/**
+ * Returns a clause to append to a success if the address awaits a sync with NetBox or is excluded, and otherwise an empty text.
+ */
+function describeRestriction(address: Ip, index: AddressIndex): string {
   const { constraints } = index
   const pool = index.poolAt(address)?.name ?? ''
   const reservation = constraints.reserved.of(address)
@@ -188,6 +193,10 @@ function describeLackOfRoom(
   }
 }
 
+/**
+ * Explains why the Service does not get its saved address. The causes are tried in this order: the claim is outranked
+ * (outranked-claims.ts), another Service is in the way, the Service is not Clarion's, the allocator refuses it.
+ */
 function describeFailure({ address, holders }: ClaimView, simulated: SimulatedService, facts: ClusterFacts): Verdict {
   const { view, ips, decision, index, namespace, outranked } = simulated
   const failure = (result: Verdict['result'], message: string, remedy: string): Verdict => ({ result, by: null, message, remedy })
@@ -202,8 +211,9 @@ function describeFailure({ address, holders }: ClaimView, simulated: SimulatedSe
       `${REQUEST_ADDRESS}, with a free one of the other family`,
     )
   }
-  const rivals = [...index.findInWay(address, view), index.claimAt(address)?.cooldown?.for]
-  const by = rivals.find((key) => !holders.some(({ service }) => service === key))
+  const blockers = [...index.findInWay(address, view), index.claimAt(address)?.cooldown?.for]
+  // Services that shared the address in the backup are not to blame.
+  const by = blockers.find((key) => !holders.some(({ service }) => service === key))
   const refusalEvenIfFree = whyNotKeep(ips, view, index, { ignoresHolders: true })
   const isOurs = index.serviceOf(view.key) !== undefined
   if (by !== undefined && refusalEvenIfFree === undefined && isOurs) return describeTaken(address, by, simulated, facts)

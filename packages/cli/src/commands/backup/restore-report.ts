@@ -50,6 +50,7 @@ function describeObject(object: RestoredObject, dryRun: boolean): readonly strin
   const id = idOf(object)
   if (result === 'Differs') return [`${id} differs from the backup, and stays as it is.`]
   if (message !== null) return [`${id}: ${result}: ${message}`]
+  // Created claims are not listed, because the tables already show their addresses.
   if (result !== 'Created' || (kind === 'AddressClaim' && warnings.length === 0)) return []
   return [`${id} ${dryRun ? 'would be' : 'was'} created.`, ...warnings.map((text) => `  Warning: ${text}`)]
 }
@@ -126,6 +127,7 @@ function describeRemedies(
 
 export function renderRestore(report: RestoreReport): string {
   const { dryRun, objects, moves, secretsLeftOut, ignored } = report
+  // Services that get their addresses by a move appear in the table of moves instead, unless their move has stalled.
   const returning = new Set(moves.flatMap(({ service, reason }) => (reason === 'MakesWay' ? [] : service)))
   const addresses = report.addresses.filter(({ service, result }) => !returning.has(service) || result === 'NotMoved')
   const count = (wanted: RestoredObject['result']) => objects.filter(({ result }) => result === wanted).length

@@ -1,4 +1,8 @@
-/** Creates the objects of a backup that the cluster lacks. Only --move changes existing ones. The command can be repeated. */
+/**
+ * `clarion restore` creates the objects of a backup that the cluster lacks, and predicts whether each Service gets its address
+ * back. A Service that has another address by now needs a "move" (plan-moves.ts). With --move the command makes these moves, and
+ * otherwise it only suggests them. It changes no existing object without --move, and can be repeated.
+ */
 import { isDeepStrictEqual } from 'node:util'
 import { type ClaimView, exclusionNameOf, type ServiceKey, type ServiceView } from '@clarion/core'
 import { backsUpServices, type ClusterConnection, mapInBatches, REQUIRED_KINDS, readFiles, whyUnread } from '@clarion/diagnosis'
@@ -83,6 +87,7 @@ export async function restoreSaved(file: readonly Saved[], target: RestoreTarget
   const preview = target.move && !dryRun ? await createAndPlan(saved, target, async () => outcome('Created')) : undefined
   if (preview !== undefined) await announce(preview.plan, preview.created)
   const { objects, backup, plan } = await createAndPlan(saved, target, (entry) => create(entry, target), preview)
+  // If a claim or reservation was refused, the addresses are not protected, so the moves are only suggested.
   const mayMove = target.move && !objects.some(({ kind, result }) => result === 'Refused' && PROTECTING_KINDS.includes(kind))
   const madeMoves = mayMove && !dryRun ? await makeMoves(plan, backup, { ...target, announce }) : undefined
   const { moves, sideEffects, predictions } = madeMoves ?? (mayMove ? plan : offerMoves(plan, target.moveCommand))
@@ -162,7 +167,10 @@ type Create = (entry: Saved) => Promise<Outcome>
 
 const outcome = (result: Outcome['result'], message: string | null = null): Outcome => ({ result, message, warnings: [] })
 
-/** Creates the saved objects kind by kind, except those that exist, are not needed or would do harm. */
+/**
+ * Creates the saved objects kind by kind. It leaves out those that exist or are not needed, "harmful" ones, which would make the
+ * configuration invalid, and "outranked" claims, whose address belongs to a node, a reservation or NetBox by now.
+ */
 async function createMissing(
   saved: readonly Saved[],
   target: RestoreTarget,
@@ -176,6 +184,8 @@ async function createMissing(
     const missing = saved.filter((entry) => entry.kind === kind && !present.has(idOf(entry)))
     return findHarmful(missing, withSaved(facts.config, [...present.values(), ...entriesWith('Created')]), facts)
   }
+  // Claims and reservations are created before pools, but depend on which pools will exist. For example, the reservation that
+  // `clarion netbox` has written for a pool (its "exclusion") is useless without that pool.
   const harmfulPools = findHarmfulOf('IPAddressPool')
   const orphanedExclusions = Array.from(harmfulPools.keys(), ({ name }) => exclusionNameOf(name))
   const lacksPool = ({ name, reservation }: Saved) => reservation?.netbox !== undefined && orphanedExclusions.includes(name)
@@ -233,6 +243,7 @@ async function create(saved: Saved, { client, namespace, dryRun }: RestoreTarget
   return answer.reason === 'AlreadyExists' ? outcome('Exists') : outcome('Refused', answer.message)
 }
 
+/** Whether the BGPPeer refers to this Secret. An object without a namespace matches any namespace. */
 function namesSecret(peer: unknown, secret: PlainObject): boolean {
   const namespaces = new Set([peer, secret].flatMap((manifest) => textAt(manifest, 'metadata', 'namespace') ?? []))
   return namespaces.size <= 1 && textAt(peer, 'spec', 'passwordSecret', 'name') === textAt(secret, 'metadata', 'name')
@@ -253,6 +264,7 @@ async function readBackupFile(path: string): Promise<{ readonly saved: readonly 
     const isCutOff = !isPlainObject(object) || typeof object.kind !== 'string' || ('items' in object && !('metadata' in object))
     if (isCutOff) throw refuse('it is cut off, or has something that is no Kubernetes object')
     const kind = isForeignSecret(object) ? undefined : savedKindOf(object)
+    // `asSaved` returns undefined for a claim that was being released, which is dropped silently.
     const entry = kind && asSaved(kind, object)
     const secretNamespace = object.kind === 'Secret' && textAt(object, 'metadata', 'namespace')
     if (kind === undefined)

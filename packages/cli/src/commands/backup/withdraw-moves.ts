@@ -59,6 +59,7 @@ export function planWithdrawal(
   }
 }
 
+/** Whether the controller has begun to take the claim's address from this Service. */
 function isReleasedBy(key: ServiceKey, claim: ClaimView | undefined): boolean {
   return (
     claim?.phase === 'Releasing' ||

@@ -69,8 +69,8 @@ function rangeOf({ cidr, start = '', stop = start }: z.output<typeof block>, inc
 }
 
 /**
- * Splits Cilium's selector into one for namespaces and one for Services. A Service must really have the `virtualLabels`, because
- * `NotIn` matches an absent label, and would admit the very Services that it should exclude.
+ * Splits Cilium's selector into one for namespaces and one for Services. Each of the `virtualLabels` gets an `Exists` as well. No
+ * Service has such a label until the operator sets it, so `NotIn` alone would admit the Services that it should exclude.
  */
 function allocationOf(
   { matchLabels = {}, matchExpressions = [] }: Selector,

@@ -65,7 +65,7 @@ function convertEip({ metadata: { name, annotations }, spec }: Eip, objectsOfKin
       autoAssign: (isDefault || isBound) && !spec.disable, // A Service must request any other Eip by name.
       interfaces: spec.interface === '' || isByReach ? [] : [spec.interface],
       serviceAllocation: isBound ? serviceAllocation : undefined,
-      routes: isOnLan ? undefined : [{}],
+      routes: isOnLan ? undefined : [{}], // Undefined gives an L2Advertisement, and [{}] a default BGPAdvertisement.
     },
     ...(isBound ? [noteRestriction(name)] : noteLeftOut(unboundNote, { priority, namespaces, namespaceSelector: hasSelector })),
     ...refuseIf(protocol === 'vip', 'VipMode', 'Clarion runs no keepalived, so the pool is announced in layer 2'),

@@ -83,6 +83,7 @@ function convertGroup(group: ServiceGroup, objectsOfKind: ObjectsOfKind): readon
   if (groupRanges.length === 0)
     return ipamRefusals.length > 0 ? ipamRefusals : [{ why: 'NoAddresses', message: 'it names no addresses' }]
   const isDefault = name === DEFAULT_GROUP
+  // A "bound" pool is restricted to the group's namespaces. The default group serves all, unless it enforces its list.
   const isBound = namespaces.length > 0 && (enforceNamespaces === true || !isDefault)
   const defaultNamespaces = isBound ? listDefaultNamespaces(group, objectsOfKind) : []
   const draft = {
@@ -129,6 +130,7 @@ function announcePool(
   objectsOfKind: ObjectsOfKind,
 ): readonly ReaderResult[] {
   const { name } = draft
+  // `isRemote` is undefined if the files do not tell.
   const isRemote = apiVersion === 'purelb.io/v1' ? isApartFromNodes(groupRanges, objectsOfKind('Node')) : remote !== undefined
   const isRouted = isRemote ?? groupRanges.some(({ aggregation }) => aggregation !== '')
   const guess = `ServiceGroup/${name} is taken as ${isRouted ? 'routed' : 'on the LAN'}: add the Nodes to the files to be sure`

@@ -46,6 +46,7 @@ export async function collect(
     if (text.length > MAX_FILE_CHARS) leftOut.push(`${file}: everything after ${MAX_FILE_CHARS / 2 ** 20} MiB`)
     files.set(file, text.length > MAX_FILE_CHARS ? `${text.slice(0, MAX_FILE_CHARS)}\n[cut]\n` : text)
   }
+  /** Writes the listed objects that pass `isOurs` to NAME.json, and returns them. A failure is noted, and gives an empty list. */
   const collectList = async (
     path: string,
     isOurs = (_: PlainObject) => true,
@@ -102,6 +103,7 @@ export async function collect(
     ...['deployments', 'daemonsets'].map((plural) => collectList(`/apis/apps/v1/${namespacePath}/${plural}`, runsClarion)),
     collectList(`/apis/coordination.k8s.io/v1/${namespacePath}/leases`, (lease) => nameOf(lease).startsWith('clarion-')),
   ])
+  // Events are matched by name without the generated suffix, so that those of deleted pods and of ReplicaSets are included.
   const ownNames = new Set([...pods, ...workloadsAndLeases.flat()].map((object) => nameOf(object).replace(GENERATED_SUFFIX, '')))
   const isAboutClarion = ({ involvedObject: about }: PlainObject) =>
     /^(metallb\.io|clarion\.dev)\//.test(String(at(about, 'apiVersion'))) ||

@@ -1,6 +1,6 @@
 /**
- * Removes secrets from everything that leaves the cluster. Secret objects are never read; secrets at other places (a password in a BGPPeer,
- * a token in an argument, in an annotation that repeats an object, in a line of a log) are recognized by their name or form.
+ * Removes secrets from the files of `clarion diagnose`. That command reads no Secret objects, but a password or token can also be
+ * in a BGPPeer, an argument, an annotation that repeats an object, or a log. It is recognized by its name or form.
  */
 import { isKnownAnnotation, isPlainObject, type PlainObject } from '@clarion/kinds'
 

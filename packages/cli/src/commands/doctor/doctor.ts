@@ -29,6 +29,7 @@ export function runDoctor(
   showProgress: (line: string) => void,
 ): Promise<Examination> {
   const named = ipArguments.map(parseIpArgument)
+  // The rounds of --wait share their memory of earlier connection tests.
   const memory = new TrialMemory()
   const onProgress = (done: number, total: number) => showProgress(done === total ? '' : `Tested ${done} of ${total} Services`)
   return repeatUntilHealthy(options.wait ?? 0, warn, async (isLastRound) => {
@@ -44,7 +45,10 @@ export function runDoctor(
   })
 }
 
-/** Returns a reason for `--wait` to go on although no check has failed: speakers are starting, or the heartbeats have a note. */
+/**
+ * Returns a reason for `--wait` to go on although no check has failed: speakers are still starting, or the check of the
+ * heartbeats between them has a note.
+ */
 function describeStarting({ facts }: ClusterConnection, { findings }: Examination): string | undefined {
   const nodes = [...facts.speakers.values()].filter(({ state }) => state === 'starting').map(({ node }) => node)
   if (nodes.length > 0) return `speakers are starting on ${nameSome(nodes)}`

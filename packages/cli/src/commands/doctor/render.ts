@@ -65,7 +65,7 @@ export function renderFindings(examination: Examination, isWide: boolean, paint:
 function renderSummary({ verdict, announced, connections }: Examination, isWide: boolean): string {
   const { checks, services } = verdict.untested
   const { unproven = [] } = verdict
-  const limits = isWide ? unproven : unproven.slice(0, MAX_UNPROVEN)
+  const shownUnproven = isWide ? unproven : unproven.slice(0, MAX_UNPROVEN)
   const failed = connections.filter((connection) => connection.verdict.outcome === 'Fails').map(({ service }) => service)
   const sentences = [verdict.message]
   if (connections.length > 0) {
@@ -73,17 +73,19 @@ function renderSummary({ verdict, announced, connections }: Examination, isWide:
     if (services.length > 0) sentences.push(`Not tested: ${nameSome(services)}.`)
   }
   if (isWide && failed.length > 0) sentences.push(`Failed: ${failed.join(', ')}.`)
-  sentences.push(...limits)
-  if (limits.length < unproven.length) sentences.push('-o wide names further limits of the test.')
+  sentences.push(...shownUnproven)
+  if (shownUnproven.length < unproven.length) sentences.push('-o wide names further limits of the test.')
   if (isWide && checks.length > 0) sentences.push(`Not checked, or only in part: ${checks.join(', ')}.`)
   return sentences.join(' ')
 }
 
-function describeConnectionCounts(attempts: readonly Attempt[], announced: number): string {
-  const reached = attempts.filter(({ verdict }) => verdict.outcome === 'Works').length
-  const failed = attempts.filter(({ result }) => result === 'Failed').length
-  const erratic = attempts.filter(({ ports }) => ports.some((port) => isErratic(port) && !port.isLimited)).length
-  const tried = attempts.filter(({ result }) => result !== 'Untried').length
+/** Counts the Services by the result of their connection test. `announced` is the number of all announced Services. */
+function describeConnectionCounts(connectionTests: readonly Attempt[], announced: number): string {
+  const reached = connectionTests.filter(({ verdict }) => verdict.outcome === 'Works').length
+  const failed = connectionTests.filter(({ result }) => result === 'Failed').length
+  // An erratic port accepts only some connections. It does not count if a rate limit seems to be the cause (`isLimited`).
+  const erratic = connectionTests.filter(({ ports }) => ports.some((port) => isErratic(port) && !port.isLimited)).length
+  const tried = connectionTests.filter(({ result }) => result !== 'Untried').length
   const counts = {
     reachable: reached,
     'reachable only sometimes': erratic,

@@ -20,6 +20,7 @@ export async function runExplain(
   options: ConnectOptions,
   words: readonly string[],
 ): Promise<Answer> {
+  // `target` is set for ADDRESS:PORT. If the Service lacks that port, `evaluateTarget` replaces the verdict.
   const { target } = parseSubject(words)
   const finish = async (explanation: Explanation) =>
     toAnswer(target ? await evaluateTarget(explanation, target, connection) : explanation)
@@ -33,6 +34,7 @@ export async function runExplain(
     explainService(subject.key, connection, new Date().toISOString(), { connect: options.connect, target }),
     service && connection.client ? predictNodeFailures(connection, [service]) : [],
   ])
+  // The effect of a dead node is left out for a Service that is unreachable anyway.
   const nodeFailure = prediction?.outcome === 'NotAnnounced' || explanation.addresses.length === 0 ? undefined : prediction
   return finish({
     ...explanation,

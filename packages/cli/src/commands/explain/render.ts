@@ -69,6 +69,10 @@ function renderFinding({ message, remedy }: Pick<Attempt, 'message' | 'remedy'>,
   return `  ${message}\n${remedy === null ? '' : `  ${paint.dim('Fix:')} ${remedy}\n`}`
 }
 
+/**
+ * Renders the allocator's decision with its reasons: `no` says why the request is refused, `lost` why the Service cannot keep its
+ * present IPs, and `additional` why it gets no second family.
+ */
 function renderDecision(
   { decision, addresses, pool, how, no: refusal, lost, additional, pools }: DecisionPart,
   paint: Paint,
@@ -91,6 +95,7 @@ function renderDecision(
 const renderReason = ({ why, message, remedy }: Reason, paint: Paint, prefix = ''): string =>
   `  ${prefix}${paint.bad(why)}: ${message}\n  ${paint.dim('Fix:')} ${remedy}\n`
 
+/** Says where the owners are known from. If nothing reports them, they are computed by the rules of the election. */
 function describeSource({ from, at }: AnnouncementPart): string {
   if (from === 'unknown') return 'unknown'
   if (from === 'statuses') return `as ServiceL2Status objects reported at ${at}`

@@ -30,6 +30,7 @@ export async function listLeases(client: ApiClient, force: boolean): Promise<rea
     const { data } = leaseSchema.safeParse(object)
     if (!data?.metadata.name.startsWith(leaseName(''))) return []
     const view = viewLease(data)
+    // The holder's identity is the name of its pod, followed by an underscore and a suffix.
     return { ...view, namespace: data.metadata.namespace, lease: data.metadata.name, pod: view.holder.replace(/_.*/, '') }
   })
 }

@@ -38,6 +38,7 @@ export async function leaveCluster(connection: ClusterConnection, options: Leave
   const removals = new Map<string, () => Promise<Outcome>>()
   for (const service of services) removals.set(`Service ${service.key}`, () => cleanService(client, service))
   for (const claim of claims) removals.set(`AddressClaim of ${claim.address}`, () => dropClaim(client, claim))
+  // Installations in one namespace share these objects. The "kept configuration" is the stored copy of the last valid one.
   if (!otherControllers.some((other) => other.namespace === namespace)) {
     removals.set('the kept configuration', () => dropKeptConfig(client, namespace))
     removals.set('the ServiceBGPStatus objects', () => dropBgpStatuses(client, namespace))
@@ -50,7 +51,10 @@ export async function leaveCluster(connection: ClusterConnection, options: Leave
   return { services: services.length, claims: claims.length, otherClaims, failures: failures.flat() }
 }
 
-/** Returns the class to clean, and the living controllers of other classes. It refuses if a controller would write everything again. */
+/**
+ * Finds the load balancer class whose Services are to be cleaned, and the running controllers of other classes. It refuses if a
+ * controller of that class runs, which would write everything again. --force overrides this for our own namespace.
+ */
 async function chooseInstallation(
   client: ApiClient,
   { facts, installation }: ClusterConnection,

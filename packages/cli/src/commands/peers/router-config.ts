@@ -1,4 +1,8 @@
-/** Generates the router's side of the BGP sessions, for FRR or BIRD 2: neighbours, a filter for the pools, multipath and BFD. */
+/**
+ * Generates the router's side of the BGP sessions, for FRR or BIRD 2: neighbours, a filter for the pools, multipath and BFD.
+ * `peer.at` says how the nodes find the router: by its `address`, on an `interface` (unnumbered BGP), or as their default
+ * `gateway`.
+ */
 import { crc32 } from 'node:zlib'
 import { type BfdProfileView, type BgpPeerView, familyOfPeer } from '@clarion/core'
 import { BITS, type Cidr, cidrText, type Family, type Ip } from '@clarion/inet'
@@ -53,7 +57,9 @@ function routerAs(peer: BgpPeerView): number | string {
 /** An iBGP peer with an address counts as multihop too: it may be in any subnet, but is not allowed to set ebgpMultiHop. */
 const isMultihop = (peer: BgpPeerView) => peer.ebgpMultiHop || ('address' in peer.at && routerAs(peer) === nodeAs(peer))
 const hasPassword = (peer: BgpPeerView) => Boolean(peer.password || peer.passwordSecret)
+/** Returns the IP family of the session's TCP connection. An unnumbered peer uses link-local IPv6. */
 const transportOf = (peer: BgpPeerView): Family => familyOfPeer(peer) ?? 'ipv6'
+/** Returns the IP families of the routes that the session carries. */
 const familiesOf = (peer: BgpPeerView) => (peer.bothFamilies || 'interface' in peer.at ? FAMILIES : [transportOf(peer)])
 const hasExtendedNextHop = (peer: BgpPeerView) => transportOf(peer) === 'ipv6' && familiesOf(peer).includes('ipv4')
 const usedFamilies = ({ sessions }: Router) =>

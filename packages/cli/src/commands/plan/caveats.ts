@@ -13,6 +13,7 @@ export const UNCHECKED_OFFLINE =
 const UNKNOWN_INSTALLATION =
   'the flags of the installation, because its pods were not found with your permissions; name them with --namespace, --lb-class and --ignore-exclude-lb'
 
+/** Lists what the plan cannot check because the cluster shows no pods of the installation, or has no Nodes. */
 export function uncheckedIn({ installation, facts, unread }: ClusterConnection): readonly string[] {
   return [
     ...(installation?.isKnown === false ? [UNKNOWN_INSTALLATION] : []),
@@ -20,6 +21,7 @@ export function uncheckedIn({ installation, facts, unread }: ClusterConnection):
   ]
 }
 
+/** Lists what the plan cannot predict: Services of other classes, BGP sessions, and the next address of an LRU pool. */
 export function uncheckedServices(after: ClusterFacts, { changes }: PlanReport, lbClass: string | undefined): readonly string[] {
   const foreignServices = [...after.services.values()].filter((service) => service.isLoadBalancer && !isOurs(service, lbClass))
   const classNotes = [...Map.groupBy(foreignServices, ({ loadBalancerClass }) => loadBalancerClass)].map(
@@ -37,6 +39,7 @@ export function uncheckedServices(after: ClusterFacts, { changes }: PlanReport, 
   return [...classNotes, ...bgpNotes, ...(assignsAddresses ? poolNotes : [])]
 }
 
+/** Warns of kinds that could not be listed, and without which the announcements cannot be predicted. */
 export function warnOfBlindSpots({ unread }: ClusterConnection): readonly string[] {
   const unreadKinds = [...unread.keys()].filter((kind) => kind === 'Node' || kind === 'EndpointSlice')
   const bgp = unread.get('BGPAdvertisement')

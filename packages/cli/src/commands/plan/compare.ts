@@ -1,6 +1,9 @@
 /**
- * Predicts the cluster after a change, and compares each Service with its present state. A fault or a release hold is called
- * "standing" if the cluster has it already, so that the change is not to blame.
+ * Predicts the cluster after a change, and compares each Service with its present state.
+ *
+ * If a change would take the addresses of many Services, the controller releases none until the operator confirms. That is a
+ * "release hold", and those Services are "held". A hold or a validation error ("fault") is "standing" if the cluster has it
+ * already, so that the change is not to blame.
  */
 
 import { isDeepStrictEqual } from 'node:util'
@@ -33,8 +36,8 @@ export function compareClusters(before: ClusterFacts | undefined, after: Cluster
   const { cluster, namespace, folder, lbClass, unread, now = Date.now() } = options
   const configResult = readConfig(checkableConfig(after.config, unread), after)
   const faults = after.faults.map(({ where, message }) => `${where}: ${message}`)
-  const [bgpFaults, trackFaults] = splitBgpFaults(before, configResult.bgpFaults, options)
-  const baseReport = { cluster, folder, faults, judged: true, bgpFaults, warnings: trackFaults, unchecked: [] }
+  const [bgpFaults, standingBgpFaults] = splitBgpFaults(before, configResult.bgpFaults, options)
+  const baseReport = { cluster, folder, faults, judged: true, bgpFaults, warnings: standingBgpFaults, unchecked: [] }
   if ('faults' in configResult) {
     const noPrediction = { judged: false, changes: [], unchanged: 0, hold: null, afterConfirmation: [], dependsOnOrder: [] }
     return { ...baseReport, faults: [...messagesOf(configResult.faults), ...faults], ...noPrediction }
@@ -56,6 +59,7 @@ export function compareClusters(before: ClusterFacts | undefined, after: Cluster
     ...counts
   } = compareServices(before, after, prediction, options)
   const noPools = reasonOf({ why: 'NoPools' }, context)
+  // The Services of a standing hold count as unchanged.
   const causedChanges = allChanges.filter(({ change }) => !isStanding || change !== 'Held')
   const changes = causedChanges.map((change) => (lacksPools && change.change === 'Held' ? { ...change, no: noPools } : change))
   const unchanged = counts.unchanged + allChanges.length - changes.length
@@ -64,7 +68,7 @@ export function compareClusters(before: ClusterFacts | undefined, after: Cluster
   const dependsOnOrder = orderDependences(prediction, after)
   const warnings = [
     ...messagesOf(readConfig(checkableConfig(after.config, unread), predictedFacts).warnings), // Some depend on the predicted addresses.
-    ...trackFaults,
+    ...standingBgpFaults,
     ...(isStanding ? [`in the cluster: ${holdMessage}`] : []),
     ...warnOfUnmetRequests(before, after, prediction, context),
     ...prediction.unmatched.map(({ object, message }) => `${object}: ${message}`),
@@ -97,6 +101,7 @@ function isStandingReleaseHold({ releaseHold }: Ending, scene: Scene): boolean {
   return releaseHold?.lost.keys().every((key) => standing?.lost.has(key)) === true
 }
 
+/** Lists the Services that differ at the end of a simulation. The returned `facts` have the predicted addresses. */
 function compareServices(before: ClusterFacts | undefined, after: ClusterFacts, ending: Ending, options: ComparisonOptions) {
   const { namespace, lbClass } = options
   const facts = withAddresses(after, ending)
@@ -110,6 +115,7 @@ function compareServices(before: ClusterFacts | undefined, after: ClusterFacts, 
     const was = before?.services.get(key)
     const wasOurs = was !== undefined && isOurs(was, lbClass) && was.ips.length > 0
     if (decision === undefined || (decision.decision === 'NotOurs' && !wasOurs)) continue
+    // `Cleared` means that the Service is no longer a load balancer, so it gives up its addresses on purpose.
     const isRequested = decision.decision === 'Cleared' || asksToMove(was, service, ending.index)
     const traits = { isNew: was === undefined, isWidened: widenings.has(key), isRequested }
     const change = changeOf(service, decision, announcements.get(key) ?? [undefined, undefined], traits, context)
@@ -187,6 +193,7 @@ function withAddresses(facts: ClusterFacts, { decisions }: Ending): ClusterFacts
   return { ...rest, services, serviceCidrs: facts.serviceCidrs, complete: facts.complete, faults: facts.faults }
 }
 
+/** Describes what happens to one Service, or returns undefined if nothing does. `service` still has its present addresses. */
 function changeOf(
   service: ServiceView,
   decision: Decision,
@@ -201,6 +208,7 @@ function changeOf(
   const silenced = to.length > 0 && will !== undefined && will.no !== null && !wasAlreadySilent
   const change = classifyChange({ from, to, no: refusal, node, silenced, isNew, isWidened })
   if (change === undefined) return undefined
+  // The allocator's reason comes first, unless the missing announcement is the only change.
   const why = silenced && (refusal === null || change === 'Silenced') ? will.no : refusal
   const routed = { from: was?.routed === true, to: will?.routed === true }
   return {
@@ -216,7 +224,7 @@ function changeOf(
 }
 
 interface ChangeFacts extends Pick<ServiceChange, 'from' | 'to' | 'no' | 'node'> {
-  /** The Service has an address afterwards that nobody announces, and that is not known to be so today. */
+  /** No node announces the Service's address after the change. It is false if that is known to be so already. */
   readonly silenced: boolean
   readonly isNew: boolean
   readonly isWidened: boolean

@@ -44,6 +44,7 @@ export type Elector = (key: ServiceKey) => Announced
 
 type Facts = Parameters<typeof announce>[0]
 
+/** Returns a function that predicts the announcement of any Service in this cluster, under this configuration. */
 export function electorOn(cluster: ClusterFacts, { config, knowsPeers }: ConfigInForce, options: ElectorOptions): Elector {
   const facts = { ...options, services: cluster.services, nodes: cluster.nodes, endpoints: withAssumedEndpoints(cluster), config }
   const speakerNodes = new Set([...cluster.speakers.values()].map(({ node }) => node))
@@ -55,7 +56,7 @@ export function electorOn(cluster: ClusterFacts, { config, knowsPeers }: ConfigI
     if (!hasBgpAdvertisement(facts, key)) return { ...onLan, routed: false, no: refusal }
     const why = knowsPeers ? whyNotRouted(facts, key) : undefined
     if (why === undefined) return { ...onLan, routed: true, no: null }
-    // Without an L2Advertisement, BGP's reason is the one that explains the silence.
+    // If the Service has no L2Advertisement, it is meant for BGP, so BGP's reason is reported.
     return { ...onLan, routed: false, no: refusal?.why === 'NoMatchingAdvertisement' ? { why, ...bgpWords(why) } : refusal }
   }
 }
@@ -84,6 +85,7 @@ function hasBgpAdvertisement({ services, config }: Facts, key: ServiceKey): bool
   const service = services.get(key)
   if (service === undefined || !config.bgp?.advertisements.length) return false
   const pool = poolOfAll(service, config.pools)
+  // The L2Advertisements are left out, because `coverage` would stop at a matching one without looking at BGP.
   return pool !== undefined && coverage(service, pool.name, { l2Advertisements: [], bgp: config.bgp })?.by === 'OnlyBGP'
 }
 
@@ -92,6 +94,7 @@ function hasBgpAdvertisement({ services, config }: Facts, key: ServiceKey): bool
  */
 const PREFERRED_REASONS = ['ConflictingAdvertisements', 'NoPeer', 'NoLocalEndpoints']
 
+/** Returns undefined if some node would send a route, or if there are peers but no Nodes are known. */
 function whyNotRouted(facts: Facts, key: ServiceKey): string | undefined {
   if (facts.config.bgp?.peers.length === 0) return 'NoPeer'
   const reasons: string[] = []

@@ -5,9 +5,9 @@ import type { ConfigObjects, EndpointView, ReservationView, ServiceKey, ServiceV
 import { editedFamilies, familiesOfCluster, newFamilies, refusesFamilies, type WrittenFamilies } from './written-families.ts'
 
 /**
- * Returns the cluster's facts with the manifests applied. With `prune`, configuration objects that the manifests lack are
- * deleted, unless a manifest is unreadable. Unreadable objects in the cluster are ignored: the manifests are not to blame, and a
- * simulation releases no real address.
+ * Returns the cluster's facts with the manifests applied. With `prune`, the pools, advertisements and other BGP objects that the
+ * manifests lack are deleted, unless a manifest is unreadable. Unreadable objects in the cluster are ignored: the manifests are
+ * not to blame, and a simulation releases no real address.
  */
 export function overlay(
   cluster: ClusterFacts,

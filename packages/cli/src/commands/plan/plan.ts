@@ -115,6 +115,7 @@ async function planOffline(manifests: Manifests, options: PlanOptions): Promise<
 const PRUNE_HINT =
   'the configuration is valid without the pools and advertisements that the manifests leave out: if you delete those, add --prune'
 
+/** Plans the change that applying the manifests would make to the cluster. */
 export function planEdit(manifests: Manifests, connection: ClusterConnection, options: PlanOptions): PlanReport {
   const { facts, client } = connection
   const admitted = admitManifests(manifests, facts, options)
@@ -122,12 +123,14 @@ export function planEdit(manifests: Manifests, connection: ClusterConnection, op
   const compare = (edited: ClusterFacts) => compareClusters(facts, edited, comparisonOptionsOf(options, connection))
   const after = overlay(facts, admitted, options.prune, written)
   const report = compare(after)
+  // `judged` is false if the resulting configuration is invalid.
   const mayBeRename = !report.judged && !options.prune && admitted.config.pools.length > 0
   const warnings = [...report.warnings, ...warnOfMistakes(manifests)]
   if (mayBeRename && compare(overlay(facts, admitted, true, written)).judged) warnings.push(PRUNE_HINT)
+  // A folder-based cluster has no client. It also has no API server to refuse a changed IP family, and no webhook.
   if (client === undefined) warnings.push(...warnOfFamilies(facts, written))
   else if (report.judged) warnings.push(...warnOfPoolOrder(manifests.objects, facts.config, after.config))
-  return withCaveats({ ...report, warnings }, connection, after, options)
+  return addLimitsOfPlan({ ...report, warnings }, connection, after, options)
 }
 
 async function planMigration(connection: ClusterConnection, options: PlanOptions): Promise<PlanReport> {
@@ -151,7 +154,7 @@ async function planMigration(connection: ClusterConnection, options: PlanOptions
   const uncheckedPeers =
     migrationPlan && connection.unread.has('BGPPeer') ? ['the BGPPeers of MetalLB, because they cannot be read'] : []
   const unchecked = [...caveats.flatMap((caveat) => caveat.unchecked), ...uncheckedPeers]
-  return withCaveats(
+  return addLimitsOfPlan(
     { ...report, ...(migrationPlan && { migration: migrationPlan.migration }), warnings, unchecked },
     connection,
     after,
@@ -177,7 +180,13 @@ function admitManifests({ sources }: Manifests, cluster: ClusterFacts | undefine
   return factsOf(sources, scope, (value, object) => whyServerRefuses(value, object, cluster))
 }
 
-function withCaveats(report: PlanReport, connection: ClusterConnection, after: ClusterFacts, options: PlanOptions): PlanReport {
+/** Adds what the plan could not read or check, and signs that it was made for the wrong namespace. */
+function addLimitsOfPlan(
+  report: PlanReport,
+  connection: ClusterConnection,
+  after: ClusterFacts,
+  options: PlanOptions,
+): PlanReport {
   const { facts, unread } = connection
   const whyNotChecked = whyUnchecked(unread, facts.config, after.config)
   const warnings = [

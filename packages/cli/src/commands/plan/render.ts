@@ -10,6 +10,7 @@ export function renderPlan(report: PlanReport, paint: Paint): string {
   if (migration === undefined) return renderEffects(report, paint)
   const { version, manager, manual, differences } = migration
   const installation = ['MetalLB', version, manager && `(${manager})`].filter(Boolean).join(' ')
+  // The differences get a section of their own, so their messages are not repeated among the warnings.
   const warnings = report.warnings.filter((warning) => !differences.some(({ message }) => message === warning))
   return [
     `The cluster runs ${installation}. The manual for it is ${manual}\n${renderEffects({ ...report, warnings }, paint)}`,
@@ -103,6 +104,7 @@ function renderChanges(changes: readonly ServiceChange[], paint: Paint): string 
   ].join('')
 }
 
+/** Renders what happens once the operator confirms a mass release that the controller has blocked. */
 function renderConfirmed({ afterConfirmation }: PlanReport, paint: Paint): string {
   const lost = afterConfirmation.filter(({ change }) => change === 'Lost').length
   const result =

@@ -22,9 +22,12 @@ export interface PlanReport {
   readonly changes: readonly ServiceChange[]
   /** The number of Services that are not affected. */
   readonly unchanged: number
-  /** The message of the release hold that the change would cause, if any. */
+  /**
+   * Set if so many Services would lose their addresses that the controller would release none until the operator confirms. It is
+   * the controller's message about that.
+   */
   readonly hold: string | null
-  /** Set if the change causes a release hold only when its objects arrive in another order. A warning says so too. */
+  /** Set if the controller would ask for such a confirmation (see `hold`) only if the edits reach it in another order. */
   readonly mayBeHeld?: true
   /** If there is a `hold`, these are the changes after the operator confirms it, compared with the present state. */
   readonly afterConfirmation: readonly ServiceChange[]
@@ -127,7 +130,7 @@ export interface ServiceChange {
  * - Given: it gets its first address, or an additional one.
  * - Moved: it loses an address, but has another one afterwards.
  * - Lost: it has no address afterwards.
- * - Held: it would lose an address, but a release hold stops that.
+ * - Held: it would lose an address, but keeps it until the operator confirms the mass release.
  * - Refused: it is new, and gets no address.
  * - Handed: another node announces its address.
  * - Widened: more interfaces or nodes may announce its address.

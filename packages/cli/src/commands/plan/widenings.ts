@@ -16,6 +16,7 @@ export function findWidenings(
   const byAdvertisements = new Map<string, string>()
   const widenings = new Map<ServiceKey, string>()
   for (const [key, [was, will]] of pairs) {
+    // A Service that is not announced today (`no` has the reason) has no restriction to lose.
     if (was === undefined || will === undefined || was.no !== null) continue
     const cacheKey = [was, will].map(({ advertisements }) => advertisements.map(({ name }) => name)).join(' ')
     const places = byAdvertisements.get(cacheKey) ?? nameNewPlaces(was, will, nodes)
@@ -25,6 +26,7 @@ export function findWidenings(
   return widenings
 }
 
+/** Returns a phrase for the nodes and interfaces that the change adds, or an empty text if it adds none. */
 function nameNewPlaces(was: Announced, will: Announced, nodes: readonly NodeView[]): string {
   const newNodes: string[] = []
   const newInterfaces = new Set<string>()

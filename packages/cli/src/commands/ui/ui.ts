@@ -63,8 +63,8 @@ export async function runUi(options: UiOptions, print: (text: string) => void): 
     inspections ??= repeatWithBackoff(inspect, backgroundClock)
     // A new verdict, or a change among the Services without ready pods, triggers an early inspection.
     inspections.notice([view.verdict.title, view.verdict.level, getSurvey().services.idle.map(({ key }) => key)])
-    // Add --context and the like to suggested commands. While the cluster is unreachable, the last view is reused, which has
-    // them.
+    // Suggested commands get --context and the like. A view that is reused while the cluster is unreachable has these options
+    // already.
     return view.needs === lastView?.needs ? view : { ...view, ...commands.aimAll({ needs: view.needs, verdict: view.verdict }) }
   }, systemClock)
   const connection = await followCluster(options, invalidate)

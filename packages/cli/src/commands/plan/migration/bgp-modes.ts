@@ -10,6 +10,7 @@ import * as z from 'zod'
 import { someOf } from '../render.ts'
 import type { PlanReport } from '../report.ts'
 
+/** What a check adds to the plan: its warnings, and what it could not check. */
 export type Caveats = Pick<PlanReport, 'warnings' | 'unchecked'>
 
 export async function checkBgpMode(speaker: InstalledProgram, bgp: BgpObjects | undefined, client: ApiClient): Promise<Caveats> {

@@ -65,6 +65,7 @@ async function findMetalLB(connection: ClusterConnection): Promise<FoundMetalLB 
   }
 }
 
+/** Returns the migration's part of the plan, or undefined if no pod of MetalLB is found. */
 export async function findMigration(
   connection: ClusterConnection,
   options: StepOptions,

@@ -50,16 +50,16 @@ const ZONE_LABEL = 'topology.kubernetes.io/zone'
 export function buildView(survey: Survey, lastView: View | undefined, now: number): View {
   const { connection, allocation, speakers } = survey
   const findings = listFindings(survey)
-  const [warnings, doubts] = [listWarnings(survey, findings), findDoubts(survey)]
+  const [warnings, readFailures] = [listWarnings(survey, findings), findDoubts(survey)]
   const moves = speakers.moves.slice(0, MAX_MOVES)
-  const verdict = evaluateCluster(survey, listHeadlines(survey, findings), warnings, doubts)
+  const verdict = evaluateCluster(survey, listHeadlines(survey, findings), warnings, readFailures)
   const untestedNote = survey.services.announced.length === 0 ? '' : ' No connection was tested: clarion doctor does that.'
   const view: View = {
     revision: now,
     cluster: connection.place,
     pace: connection.polled.size > 0 ? 'every 10 s' : 'live',
     verdict: { ...verdict, more: verdict.more + untestedNote },
-    needs: [...listProblems(findings), warnings, doubts].flatMap(listNeeds),
+    needs: [...listProblems(findings), warnings, readFailures].flatMap(listNeeds),
     moves: moves.map((move) => describeMove(move, now)),
     movesSince: (speakers.moves.length > MAX_MOVES ? null : speakers.movesSince) ?? moves.at(-1)?.at ?? null,
     limits: speakers.notes,
@@ -85,8 +85,10 @@ function evaluateCluster(
   { connection, allocation, speakers, services, inspection }: Survey,
   headlines: readonly string[],
   warnings: readonly Trouble[],
-  doubts: readonly Trouble[],
+  readFailures: readonly Trouble[],
 ): Verdict {
+  // `isBlind`: a kind that the allocator needs is unreadable. An unannounced Service that no check reports also means missing
+  // data.
   const isUnchecked = allocation.isBlind || (headlines.length === 0 && services.unanswered.length > 0)
   if (isUnchecked) return { level: 'unknown', title: 'Not known', more: 'Objects that the verdict needs cannot be read.' }
   const summary = sumUpServices(services.announced.length, allocation.services.length, speakers.isLive)
@@ -97,7 +99,7 @@ function evaluateCluster(
   const isInspected = inspection !== undefined && services.idle.every(({ key }) => inspection.workloads.has(key))
   if (!isInspected) return { level: 'unknown', title: summary, more: `Some checks have not run yet.${idleNote}` }
   if (warnings.length > 0) return { level: 'unknown', title: summary, more: `Something may need attention.${idleNote}` }
-  if (hasOtherAnnouncer(connection) && doubts.length === 0)
+  if (hasOtherAnnouncer(connection) && readFailures.length === 0)
     return {
       level: 'well',
       title: 'No Service waits for an address',
@@ -109,7 +111,8 @@ function evaluateCluster(
       title: summary,
       more: `No speaker can be asked, so this is their last report to the cluster.${idleNote}`,
     }
-  if (doubts.length > 0) return { level: 'unknown', title: summary, more: `A part of the cluster cannot be checked.${idleNote}` }
+  if (readFailures.length > 0)
+    return { level: 'unknown', title: summary, more: `A part of the cluster cannot be checked.${idleNote}` }
   return { level: 'well', title: summary, more: `Nothing waits.${idleNote}` }
 }
 

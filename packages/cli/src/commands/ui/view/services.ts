@@ -120,6 +120,7 @@ function describePods(view: ServiceView, { connection: { facts, unread } }: Surv
   if (unread.has('EndpointSlice')) return plain('unknown')
   const slices = facts.endpoints.get(view.key) ?? []
   const [{ count, nodes }, withDeadNodes] = [countReadyPods(view, slices, deadNodes), countReadyPods(view, slices)]
+  // The count is null if pods cannot be counted: with dual stack, or with endpoints that have no node.
   const text = count?.toString() ?? (nodes.length === 0 ? 'external' : `on ${countOf(nodes.length, 'node')}`)
   if (nodes.length === withDeadNodes.nodes.length) return plain(text)
   return bad(withDeadNodes.count === null ? text : `${text} of ${withDeadNodes.count}`)

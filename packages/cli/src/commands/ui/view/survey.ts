@@ -29,7 +29,7 @@ export function surveyCluster(connection: LiveConnection, allocation: Allocation
 }
 
 /**
- * Returns the node that receives the traffic. While its speaker restarts, another node may answer ARP for it, with its MAC
- * address.
+ * Returns the node that receives the traffic. If the speaker of n1 restarts, n2 may answer ARP with the MAC address of n1. The
+ * report then has n2 as `node` and n1 as `standsInFor`, and the result is n1.
  */
 export const nodeWithTraffic = ({ node, standsInFor }: OwnerReport): string | null => standsInFor ?? node

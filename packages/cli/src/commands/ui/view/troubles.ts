@@ -1,4 +1,7 @@
-/** Turns the findings of the checks into the UI's list "Needs attention", and adds "doubts": data that the UI cannot read. */
+/**
+ * Builds the UI's list "Needs attention". A "trouble" is one object with its state, reason and fix, such as a lost node. Troubles
+ * come from the findings of the checks that the UI shares with `doctor`, and from data that the UI cannot read.
+ */
 
 import type { Unread } from '@clarion/cluster'
 import {
@@ -65,8 +68,9 @@ function toTrouble({
   causes: [cause],
 }: CheckFinding): Trouble {
   const fullRemedy = cause ? `solve its cause first: ${cause.name}, ${cause.state}` : (ownRemedy ?? '')
-  // The remedy of a release hold ends in a kubectl command, which is split off so that the UI can offer to copy it.
+  // The remedy for a blocked mass release ends in a kubectl command, which is split off so that the UI can offer to copy it.
   const [remedy = '', command] = kind === 'held-release' ? fullRemedy.split(/ (?=kubectl )/) : [fullRemedy]
+  // The page appends the elapsed time to the state, as in "lost for 12 s".
   const beforeAge = kind === 'waiting' ? ', age' : ' for'
   return {
     name: nameCell(name, subjectKind),
@@ -140,6 +144,7 @@ function findUnreachableSpeakers({ connection, speakers: { isForbidden, isLive, 
     ]
   if (!isLive && nodes.length + silent.length === 0)
     return [{ ...allSpeakers, message: 'no pod of a speaker was found', remedy: 'start the speakers, or check --speaker-labels' }]
+  // `silent` speakers do not answer. That needs no entry if the node is lost, or its speaker is restarting or has stopped.
   const expectedSilent = new Set(
     nodes.filter(({ lost, standIns }) => lost !== null || standIns.length > 0).map(({ name }) => name),
   )

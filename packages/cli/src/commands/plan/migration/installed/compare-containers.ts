@@ -162,6 +162,7 @@ export function findLeftoverContainers({ theirs }: Pair): readonly Difference[] 
 /** Keeps the sidecars and mounts that the user has added. They form one difference, because they can share a volume. */
 export function compareAdditions({ theirs, ours }: Pair): readonly Difference[] {
   const sidecars = sidecarsOf(theirs).filter((container) => !isObsolete(container))
+  // The volumes of FRR's sidecars go away with them, and `compareGossipKey` handles the volume of the gossip key.
   const replacedVolumes = new Set([...mountedBy(sidecarsOf(theirs).filter(isObsolete)), findGossipVolume(theirs)?.name])
   const mounts = theirs.main.volumeMounts.filter(
     ({ name, mountPath }) => !replacedVolumes.has(name) && !ours.main.volumeMounts.some((our) => our.mountPath === mountPath),

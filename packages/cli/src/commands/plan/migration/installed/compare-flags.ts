@@ -109,7 +109,8 @@ interface FlagUse {
 }
 
 /**
- * Returns one difference for each flag, even if both programs have it. `hasWebhook` says that MetalLB has a registered webhook.
+ * Returns a difference for each flag that Clarion refuses or that the migration would drop. A flag with the same value in both
+ * programs is reported once. `hasWebhook` says that MetalLB has a registered webhook.
  */
 export function compareFlags(programs: readonly FlagUser[], base: Installed, hasWebhook: boolean): readonly Difference[] {
   const byFlag = Map.groupBy(programs.flatMap(listFlags), ({ name, value }) =>
@@ -165,6 +166,7 @@ function keepInValues(use: FlagUse, workloads: readonly Workload[]): Pick<Differ
   return { remedy: `set the Helm value ${showValues(values)}`, values }
 }
 
+/** Lists the program's flags. The variable for the gossip port counts as the flag --ml-bindport, unless that is set too. */
 function listFlags(program: FlagUser): readonly FlagUse[] {
   const port = program.env.get('METALLB_ML_BIND_PORT')
   const flags = new Map([...(port ? [['ml-bindport', port] as const] : []), ...program.flags])
@@ -180,11 +182,13 @@ function whyRefused({ name, value, program: { role, flags } }: FlagUse): string 
   // Cipher suites are valid only together with the version of TLS.
   const context = name === 'tls-cipher-suites' ? [`--tls-min-version=${flags.get('tls-min-version') ?? ''}`] : []
   const parsed = checkFlagCombination(role, parseFlags(role, '', knownFlags, [...context, `--${name}=${value}`], {}))
+  // `exit` means that the program would refuse to start.
   if ('exit' in parsed && Object.hasOwn(knownFlags, name)) return `would be refused by Clarion's ${parsed.text}`
   if ('exit' in parsed || parsed.warnings.length > 0) return 'has no equivalent in Clarion: leave it out'
   return undefined
 }
 
+/** Returns the remedy for a flag that the kustomization drops on purpose, or undefined if it must keep the flag. */
 function whyLeftOut({ name, program }: FlagUse, hasWebhook: boolean): string | undefined {
   const isServedElsewhere = hasWebhook && program.flags.get('webhook-mode') === 'disabled'
   if (isServedElsewhere && WEBHOOK_FLAGS.includes(name))

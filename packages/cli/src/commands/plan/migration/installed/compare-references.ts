@@ -45,6 +45,7 @@ export function compareWebhooks(live: Installed, base: Installed, release: strin
 export function compareFailurePolicy(live: Installed, base: Installed): readonly Difference[] {
   const hooks = live.webhooks.flatMap((webhook) => hooksOfMetalLB(webhook, live.namespace))
   const isDisabled = live.workloads.some(({ flags }) => flags.get('webhook-mode') === 'disabled')
+  // MetalLB's webhook Service without a webhook configuration suggests that somebody has deleted the configuration.
   const isDeleted = hooks.length === 0 && !isDisabled && live.objects.some(({ kind }) => kind === 'Service')
   if (!isDeleted && !hooks.some(({ failurePolicy }) => failurePolicy === 'Ignore')) return []
   const today = isDeleted ? 'no webhook configuration of MetalLB was found' : "MetalLB's webhooks have the failurePolicy Ignore"
@@ -71,6 +72,7 @@ export function comparePolicies({ theirs, ours }: Pair, live: Installed, release
   const servesToday = theirs.flags.get('webhook-mode') !== 'disabled'
   if (port === undefined || theirs.pod.hostNetwork === true || !(servesToday || hasWebhook)) return []
   const podSelector = theirs.object.spec.selector
+  // These are the labels of the pods after the migration. With a Helm release they stay as they are.
   const labels = release === undefined ? { ...theirs.labels, ...ours.labels, ...podSelector.matchLabels } : theirs.labels
   const isolatingPolicies = live.policies.filter((policy) => isolates(policy, labels))
   const isOpen = isolatingPolicies.some((policy) => isOfRelease(policy, release) || admitsApiServer(policy, port, servesToday))
@@ -133,6 +135,7 @@ function compareBinding(theirs: Binding, ours: Binding, live: Installed): readon
     ]
   const isAccount = ({ kind, name, namespace = live.namespace }: Binding['subjects'][number], names: readonly unknown[]) =>
     kind === 'ServiceAccount' && namespace === live.namespace && names.includes(name)
+  // Clarion's ServiceAccounts are named after its roles, `controller` and `speaker`.
   const lostSubjects = theirs.subjects.filter((subject) => !isAccount(subject, ROLES))
   if (lostSubjects.length === 0) return []
   const accountsInUse = live.workloads.map(({ pod }) => pod.serviceAccountName)

@@ -85,6 +85,7 @@ async function readQuery(
 ): Promise<QueryResult> {
   const group = apiVersion === 'v1' ? '/api/v1' : `/apis/${apiVersion}`
   const scope = namespace === undefined ? '' : `/namespaces/${encodeURIComponent(namespace)}`
+  // The path needs the kind's plural: NetworkPolicy becomes networkpolicies.
   const path = `${group}${scope}/${kind.toLowerCase().replace(/y$/, 'ie')}s`
   const metadataKind = name === undefined ? 'PartialObjectMetadataList' : 'PartialObjectMetadata'
   const accept = isMetadataOnly ? `application/json;as=${metadataKind};g=meta.k8s.io;v=v1` : undefined

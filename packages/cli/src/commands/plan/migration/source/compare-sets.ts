@@ -68,7 +68,10 @@ export function compareSets(
   }
 }
 
-/** Finds the vital objects that the tool would delete: `dropped` ones in the migration, and `adopted` ones in a rollback. */
+/**
+ * Finds the objects that the tool would delete although they may hold data: `dropped` ones in the migration, and `adopted` ones
+ * in a rollback.
+ */
 function findPruned(
   { source, helm, objects }: Inventory,
   nextObjects: readonly AnyObject[],
@@ -95,6 +98,7 @@ function isVital({ kind, metadata }: AnyObject, { tool }: Source): boolean {
   return ['Namespace', 'Secret', 'AddressPool', 'FRRConfiguration', ...CONFIGURATION_KINDS].includes(kind)
 }
 
+/** Whether only MetalLB needs the object, so that it may be deleted. `frrK8s` is undefined if nothing needs frr-k8s. */
 function isObsolete({ kind, metadata: { name } }: AnyObject, objects: readonly AnyObject[], frrK8s: FrrK8s | undefined): boolean {
   if (kind === 'Secret') return /^(frr-k8s-)?webhook-server-cert$/.test(name)
   if (name === 'addresspools.metallb.io') return !objects.some((object) => object.kind === 'AddressPool')

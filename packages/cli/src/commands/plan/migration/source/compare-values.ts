@@ -81,6 +81,7 @@ function listNames(workload: Workload, { live, release = '' }: Comparison, { dep
 
 /** Returns what the upgrade sets on top of the release's values. */
 export function listValues({ base, differences }: Comparison, { source, helm, objects }: Inventory): HelmValues {
+  // Values that name an image are removed, or Clarion's chart would run MetalLB's image.
   const imagePaths = base.workloads.map(({ role }) => `${role}.image`).filter((path) => helm && readValue(helm, path))
   // Helm refuses to take over CRDs that are not in the release.
   const isCrdOutsideRelease = (name: string) =>

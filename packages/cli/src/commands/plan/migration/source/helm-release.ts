@@ -51,10 +51,12 @@ export function viewHelmRelease(secret: unknown, workload: AnyObject): HelmRelea
 
 function viewRecord({ version, chart, config, manifest }: z.output<typeof record>, workload: AnyObject): HelmRelease | undefined {
   const rendered = manifest.split(/^---$/m).map(viewDocument)
+  // Without Helm's comments, only the workload's label can show that MetalLB is the top chart, whose path is empty.
   const dependency =
     rendered.find(({ name }) => name === nameOf(workload))?.charts ?? (isRenderedBy(chart.metadata, workload) ? [] : undefined)
   if (dependency === undefined) return undefined
   const ofParent = rendered.filter(({ charts }) => charts !== undefined && dependency.some((key, i) => charts[i] !== key))
+  // A parent chart stays, so its default values still apply. Those of MetalLB's own chart go away with that chart.
   const defaults = dependency.length > 0 ? chart.values : undefined
   return {
     revision: version,

@@ -28,6 +28,9 @@ type Upgrades = Readonly<Record<'there' | 'back', Step>>
  */
 const requiredVariable = (variable: string): string => `"\${${variable}:?}"`
 
+/**
+ * Returns commands if the operator runs Helm directly and its release is readable, and otherwise describes the change in words.
+ */
 export function listChartSteps(change: SourceChange, commands: Commands, { files }: StepOptions): Steps {
   const { owner, source, helm } = change
   if (owner?.manager === 'Helm' && source && helm) return listHelmSteps(change, source.name, helm, commands, files)

@@ -31,6 +31,7 @@ const CONFIGURATIONS = 'frrconfigurations.frrk8s.metallb.io'
 /** Defines a shell function. Its body runs in a subshell, so neither its variables nor `exit` reach the operator's shell. */
 const shellFunction = (name: string, ...commands: readonly string[]): string => `${name}() (${commands.join(' && ')})`
 
+/** Returns the steps before the rollout: they prepare the BGPPeers for the hand-over, and protect frr-k8s from pruning. */
 export function keepFrrK8s({ frrK8s, source, live }: SourceChange, { kubectl, call }: Commands): readonly Step[] {
   if (frrK8s === undefined) return []
   const takeOver = step(
@@ -54,6 +55,7 @@ export function keepFrrK8s({ frrK8s, source, live }: SourceChange, { kubectl, ca
   return [...steps, source.tool.keep ? step(reason, ...annotations) : step(`${reason} ${byHand}`)]
 }
 
+/** Returns the steps after the rollout: they hand the sessions to Clarion, and remove frr-k8s if nothing else needs it. */
 export function leaveFrrK8s({ frrK8s, live, source }: SourceChange, commands: Commands): readonly Step[] {
   if (frrK8s === undefined) return []
   const isStillInSource = isRemoved(frrK8s) && source !== undefined && source.tool.keep === undefined
