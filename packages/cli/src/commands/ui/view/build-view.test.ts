@@ -432,3 +432,19 @@ test('an unnumbered peer is shown with its interface', async () => {
   const { peers } = await view(POOL + peer, { sessions: [down('HoldTimerExpired')] })
   expect(peers[0]?.router).toBe('eth1, AS 64513')
 })
+
+test('a peer at the default gateway is shown with its family, and not with its placeholder address', async () => {
+  const peer = `---\n{apiVersion: metallb.io/v1beta2, kind: BGPPeer,
+    metadata: {name: tor, namespace: metallb-system, annotations: {clarion.dev/default-gateway: ipv4}},
+    spec: {myASN: 64512, peerASN: 64513, peerAddress: 198.51.100.1}}\n`
+  const { peers } = await view(POOL + peer, { sessions: [down('HoldTimerExpired')] })
+  expect(peers[0]?.router).toBe('ipv4 gateway, AS 64513')
+})
+
+test('if the allocation cannot be computed, the details of a pool say so, and those of a node are still shown', async () => {
+  const whole = await survey(SERVED)
+  const blind = { ...whole, allocation: { ...whole.allocation, isBlind: true } }
+  const note = 'Objects that these details need cannot be read.'
+  expect((await describeSubject({ kind: 'pool', name: 'lan' }, blind, HERE)).notes).toEqual([note])
+  expect((await describeSubject({ kind: 'node', name: 'n1' }, blind, HERE)).notes).not.toContain(note)
+})
