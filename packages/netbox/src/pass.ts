@@ -206,6 +206,15 @@ async function syncTag(tag: string, facts: Omit<PassFacts, 'netbox' | 'now'>, pa
     if (!options.dryRun) await recordSuccess(pool.view.name, [...poolPlan.conflicts, ...refusedHere], otherClusters, pass)
   }
   result.conflicts.push(...pools.flatMap(({ conflicts }) => conflicts), ...refused)
+  reportMismatches({ otherClusters, lacking }, tag, pass)
+}
+
+/** Tells the operator of other clusters' records with our tag, and of tagged ranges that no pool has. */
+function reportMismatches(
+  { otherClusters, lacking }: Pick<PassPlan, 'otherClusters' | 'lacking'>,
+  tag: string,
+  { options, result }: Pass,
+): void {
   for (const [id, held] of otherClusters) {
     const { message, remedy } = describeAdoption(id, held.length)
     if (held[0] === undefined) result.notes.push(`${message}; ${remedy}`)

@@ -63,7 +63,8 @@ export interface NetBoxFacts {
 }
 
 const addressWithMask = z.string().transform((text, context) => {
-  const [ip, cidr] = [parseIp(text.slice(0, text.indexOf('/'))), parseCidr(text)]
+  const ip = parseIp(text.slice(0, text.indexOf('/')))
+  const cidr = parseCidr(text)
   if (ip !== undefined && cidr !== undefined) return { ip, cidr }
   context.addIssue('it is not an address with a mask')
   return z.NEVER

@@ -87,7 +87,8 @@ function listClusterNotes({ whyUnreachable, unread, facts, installation }: LiveC
 export function trackEvents(): (report: SpeakersReport, notes: readonly string[], at: string) => readonly OwnersEvent[] {
   let lastEvents: ReadonlyMap<string, OwnersEvent> = new Map()
   return (report, notes, at) => {
-    const [before, current] = [lastEvents, stateAsEvents(report, notes, at)]
+    const before = lastEvents
+    const current = stateAsEvents(report, notes, at)
     lastEvents = current
     const ended = [...before].flatMap(([key, event]) => (current.has(key) ? [] : (toEndingEvent(event, at) ?? [])))
     const changed = [...current].flatMap(([key, event]) => {

@@ -147,7 +147,8 @@ function tabulatePools(reports: readonly PoolReport[], wide: boolean, paint: Pai
  * shows too. The percentage counts what is not free.
  */
 function drawBar({ used, reserved, resting, free, size }: FamilyReport, paint: Paint): string {
-  let [bar, sum] = ['', 0]
+  let bar = ''
+  let sum = 0
   for (const [sign, count] of Object.entries({ '#': Number(used), '=': Number(reserved), '~': Number(resting) })) {
     sum += count
     if (count > 0) bar = bar.padEnd(Math.max(bar.length + 1, Math.ceil((BAR_WIDTH * sum) / Number(size))), sign)

@@ -37,10 +37,21 @@ export function predict(scene: Scene, maxOrders = MAX_ORDERS): Prediction {
   const { simulation, unmatchedBefore, ending } = simulateReportedOrder(scene, edits)
   if (ending.releaseHold !== undefined) simulation.confirmRelease()
   const confirmed = ending.releaseHold && simulateGroups(simulation, [])
+  const unmatched = findUnmatched(ending.index).filter((entry) => !unmatchedBefore.some((old) => isDeepStrictEqual(old, entry)))
+  const otherEndings = edits.length === 0 ? [] : simulateOtherOrders(scene, edits).take(maxOrders)
+  return { ...ending, confirmed, ...compareEndings(ending, otherEndings, scene), unmatched }
+}
+
+/** Finds how the results of other orders differ from the predicted `ending`. */
+function compareEndings(
+  ending: Ending,
+  otherEndings: Iterable<Ending>,
+  scene: Scene,
+): Pick<Prediction, 'alternatives' | 'mayBeHeld'> {
   const alternatives = new Map<ServiceKey, (readonly Ip[])[]>()
   const hasAddress = (key: ServiceKey): boolean => Boolean(scene.before.services.get(key)?.ips.length)
   let mayBeHeld = false
-  for (const otherEnding of edits.length === 0 ? [] : simulateOtherOrders(scene, edits).take(maxOrders)) {
+  for (const otherEnding of otherEndings) {
     mayBeHeld ||= ending.releaseHold === undefined && otherEnding.releaseHold?.lost.keys().some(hasAddress) === true
     for (const [key, decision] of otherEnding.decisions) {
       const ips = addressesOf(decision)
@@ -51,8 +62,7 @@ export function predict(scene: Scene, maxOrders = MAX_ORDERS): Prediction {
       if (!isKnown) alternatives.set(key, [...knownAlternatives, ips])
     }
   }
-  const unmatched = findUnmatched(ending.index).filter((entry) => !unmatchedBefore.some((old) => isDeepStrictEqual(old, entry)))
-  return { ...ending, confirmed, alternatives, mayBeHeld, unmatched }
+  return { alternatives, mayBeHeld }
 }
 
 interface Simulated {

@@ -39,6 +39,9 @@ export interface MovePlan {
 /** The Services that go back, with their former addresses. */
 type Returning = ReadonlyMap<ServiceKey, readonly Ip[]>
 
+/** A prediction has a remedy exactly if the Service does not get the address. */
+const isFailure = ({ remedy }: AddressPrediction): boolean => remedy !== null
+
 export function planMoves(backup: Backup, facts: ClusterFacts, context: RestoreContext): MovePlan {
   const baseline = simulateRestore(backup, facts, context)
   const index = indexFacts(facts, context.lbClass)
@@ -70,8 +73,9 @@ function findCandidates(predictions: readonly AddressPrediction[], index: Addres
       ({ key, request }) =>
         request.ips.includes(address) && !byAddress.get(address)?.some((prediction) => prediction.service === key),
     )
-  const needsMove = ({ service, address, result, remedy }: AddressPrediction) =>
-    remedy !== null || (result !== 'Has' && index.claimAt(address)?.move?.to.has(service) === true)
+  const hasUnfinishedMove = ({ service, address, result }: AddressPrediction) =>
+    result !== 'Has' && index.claimAt(address)?.move?.to.has(service) === true
+  const needsMove = (prediction: AddressPrediction) => isFailure(prediction) || hasUnfinishedMove(prediction)
   const byService = [...Map.groupBy(predictions, ({ service }) => service)]
   const candidates = byService.filter(([, ofService]) => ofService.some(needsMove) && !ofService.some(isRequestedByOther))
   return new Map(candidates.map(([key, ofService]) => [key, ofService.map(({ address }) => address)]))
@@ -118,7 +122,7 @@ function withoutHolders(claim: ClaimView): ClaimView {
  * still has A's IP, then only B is dropped: the next round may evict B.
  */
 function findHopeless({ predictions }: SimulatedRestore, returning: Returning): readonly ServiceKey[] {
-  const failing = predictions.filter(({ service, remedy }) => remedy !== null && returning.has(service))
+  const failing = predictions.filter(isFailure).filter(({ service }) => returning.has(service))
   const rootCauses = failing.filter(({ by }) => by === null || !returning.has(by))
   // With HasOther, a dual-stack Service may merely be waiting for its second address.
   const clearRootCauses = rootCauses.filter(({ result }) => result !== 'HasOther')

@@ -91,10 +91,15 @@ export function simulateRestore(
   const scene = { before: facts, after, lbClass, now: now + CLAIM_WAITS_MS, assumesSync: true }
   const simulation = new Simulation(scene)
   const predictions: AddressPrediction[] = []
-  for (const exists of [true, false]) {
-    const { decisions } = simulateGroups(simulation, [exists ? [] : findEdits(scene)])
+  // Each Service is evaluated right after its own stage. The scene's only edits of Services are the stand-ins.
+  const stages = [
+    { isForExisting: true, edits: [] },
+    { isForExisting: false, edits: findEdits(scene) },
+  ]
+  for (const { isForExisting, edits } of stages) {
+    const { decisions } = simulateGroups(simulation, [edits])
     for (const [i, { service, claim }] of holdings.entries()) {
-      if (facts.services.has(service) !== exists) continue
+      if (facts.services.has(service) !== isForExisting) continue
       const ips = claimsOf(service).map(({ address }) => address)
       const simulated = {
         ...context,
@@ -124,7 +129,8 @@ function describeSuccess(address: Ip, simulated: SimulatedService, facts: Cluste
   // The Service does not exist yet. Unless a claim keeps the address for it, another Service could take the address first.
   const claim = facts.claims.get(address)
   const until = awaitsUntil(claim, view, now) ?? (claim?.cooldown?.for === view.key ? claim.cooldown.until : undefined)
-  const isOfNode = 'node' in (outranked.get(address)?.get(view.key) ?? {}) // The stand-in got it only by its request.
+  // A node's address is given only on request. The stand-in requests it, but the real Service may not.
+  const isOfNode = 'node' in (outranked.get(address)?.get(view.key) ?? {})
   if (until === undefined || isOfNode) return undefined
   const when = until === now + RESTORED_COOLDOWN_MS ? 'within a day' : `before ${timeText(until)}`
   return success('Awaited', `it gets the address if you create it ${when}${restriction}${describeFullQuota(address, simulated)}`)

@@ -84,7 +84,8 @@ export async function restoreSaved(file: readonly Saved[], target: RestoreTarget
   const saved = noteOverrides(file, facts, target)
   const announce = createAnnouncer(target)
   // The operator must see the moves before the first write, so they are first planned as if every creation succeeded.
-  const preview = target.move && !dryRun ? await createAndPlan(saved, target, async () => outcome('Created')) : undefined
+  const pretendToCreate: Create = async () => outcome('Created')
+  const preview = target.move && !dryRun ? await createAndPlan(saved, target, pretendToCreate) : undefined
   if (preview !== undefined) await announce(preview.plan, preview.created)
   const { objects, backup, plan } = await createAndPlan(saved, target, (entry) => create(entry, target), preview)
   // If a claim or reservation was refused, the addresses are not protected, so the moves are only suggested.
@@ -195,8 +196,11 @@ async function createMissing(
   const restoreOne = async (entry: Saved, configFault: string | undefined): Promise<Outcome> => {
     const { kind, claim, object } = entry
     const existing = present.get(idOf(entry))
-    if (existing !== undefined)
-      return outcome(claim !== undefined || isDeepStrictEqual(existing.object.spec, object.spec) ? 'Exists' : 'Differs')
+    if (existing !== undefined) {
+      // Claims are not compared. The predictions report an address that another Service has now.
+      const differs = claim === undefined && !isDeepStrictEqual(existing.object.spec, object.spec)
+      return outcome(differs ? 'Differs' : 'Exists')
+    }
     if (configFault !== undefined) return outcome('LeftOut', `it would make the configuration invalid: ${configFault}`)
     if (claim !== undefined && !isClaimNeeded(claim, serviceByIp.get(claim.address), target)) return outcome('Skipped')
     const refusals = claim?.holders.map(({ service }) => outranked.get(claim.address)?.get(service)) ?? []

@@ -66,7 +66,9 @@ export function findHarmful(
 
 /** Returns a copy of the facts to which the `created` objects are added. */
 export function factsAfter(facts: ClusterFacts, created: readonly Saved[], now: number): ClusterFacts {
-  const [claims, reservations, quotas] = [new Map(facts.claims), new Map(facts.reservations), new Map(facts.quotas)]
+  const claims = new Map(facts.claims)
+  const reservations = new Map(facts.reservations)
+  const quotas = new Map(facts.quotas)
   for (const { kind, name, object, claim, reservation } of created) {
     const quota = kind === 'AddressQuota' ? readQuotaObject(object) : undefined
     if (quota !== undefined && !('invalid' in quota)) quotas.set(name, quota)

@@ -27,8 +27,6 @@ export function planWithdrawal(
   start: ClusterFacts,
   { services, claims }: ClusterFacts,
 ): Withdrawal {
-  /** Lists the Services that are to move to the claim's address. */
-  const listMovers = (claim: ClaimView | undefined): readonly ServiceKey[] => [...(claim?.move?.to.keys() ?? [])]
   const hasBegun = (key: ServiceKey): boolean => {
     const ips = services.get(key)?.ips ?? []
     return !isSameSet(start.services.get(key)?.ips ?? [], ips) || ips.some((ip) => isReleasedBy(key, claims.get(ip)))
@@ -36,19 +34,8 @@ export function planWithdrawal(
   const isWaitingFor = (key: ServiceKey, { address, move }: ClaimView) =>
     services.has(key) && move?.to.get(key)?.some((ip) => ip === address && !services.get(key)?.ips.includes(ip)) === true
   const claimsWithMove = ordered.flatMap(({ address }) => claims.get(address) ?? []).filter(({ move }) => move !== undefined)
-  const destinations = Map.groupBy(
-    claimsWithMove.flatMap((claim) => listMovers(claim).map((key) => ({ key, address: claim.address }))),
-    ({ key }) => key,
-  )
-  const mustFinish = new Set<Ip>(ordered.filter((claim) => listMovers(claim).some(hasBegun)).map(({ address }) => address))
-  // A move to an address can finish only if its movers and its present holders reach all their destinations. The loop also visits
-  // the addresses that it adds.
-  for (const address of mustFinish) {
-    const claim = claims.get(address)
-    if (claim?.move === undefined) continue
-    const involved = [...listMovers(claim), ...claim.holders.map(({ service }) => service)]
-    for (const key of involved) for (const destination of destinations.get(key) ?? []) mustFinish.add(destination.address)
-  }
+  const begun = ordered.filter((claim) => listMovers(claim).some(hasBegun)).map(({ address }) => address)
+  const mustFinish = withPrerequisites(begun, claimsWithMove, claims)
   const listWaiting = (ofClaims: readonly ClaimView[]) =>
     [...new Set(ofClaims.flatMap((claim) => listMovers(claim).filter((key) => isWaitingFor(key, claim))))].sort()
   const unfinished = listWaiting(claimsWithMove.filter(({ address }) => mustFinish.has(address)))
@@ -57,6 +44,33 @@ export function planWithdrawal(
     withdrawn: listWaiting(ordered).filter((key) => !unfinished.includes(key)),
     unfinished,
   }
+}
+
+/** Lists the Services that are to move to the claim's address. */
+const listMovers = ({ move }: ClaimView): readonly ServiceKey[] => [...(move?.to.keys() ?? [])]
+
+/**
+ * Returns the destinations of the `begun` moves, and of all moves that they depend on. A move to an address can finish only if its
+ * movers and the address's present holders reach all their own destinations.
+ */
+function withPrerequisites(
+  begun: readonly Ip[],
+  claimsWithMove: readonly ClaimView[],
+  claims: ClusterFacts['claims'],
+): ReadonlySet<Ip> {
+  const destinations = Map.groupBy(
+    claimsWithMove.flatMap((claim) => listMovers(claim).map((key) => ({ key, address: claim.address }))),
+    ({ key }) => key,
+  )
+  const addresses = new Set(begun)
+  // The loop also visits the addresses that it adds.
+  for (const address of addresses) {
+    const claim = claims.get(address)
+    if (claim?.move === undefined) continue
+    const involved = [...listMovers(claim), ...claim.holders.map(({ service }) => service)]
+    for (const key of involved) for (const destination of destinations.get(key) ?? []) addresses.add(destination.address)
+  }
+  return addresses
 }
 
 /** Whether the controller has begun to take the claim's address from this Service. */

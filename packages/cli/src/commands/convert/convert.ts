@@ -66,7 +66,8 @@ export function convert({ objects, unread }: Pick<FoundObjects, 'objects' | 'unr
 const idOf = ({ kind, name }: Draft): string => `${kind}/${name}`
 
 function readObject(value: unknown, objectsOfKind: ObjectsOfKind): readonly ReaderResult[] {
-  const [apiVersion = '', kind = ''] = [textAt(value, 'apiVersion'), textAt(value, 'kind')]
+  const apiVersion = textAt(value, 'apiVersion') ?? ''
+  const kind = textAt(value, 'kind') ?? ''
   const [, , reader] = READERS.find(([readerKind, versions]) => readerKind === kind && versions.includes(apiVersion)) ?? []
   const items = reader?.(value, objectsOfKind)
   if (items !== undefined) return [items].flat()

@@ -65,7 +65,7 @@ export async function collect(
     addFile(`${name}.json`, { items })
     return items
   }
-  const collectLog = async (pod: string, container: string, previous: boolean) => {
+  const collectLog = async (pod: string, container: string, { previous = false } = {}) => {
     const name = `${pod}.${container}${previous ? '.previous' : ''}`.slice(0, 80)
     const query = `container=${container}&tailLines=${tailLines}&limitBytes=${MAX_LOG_BYTES}&timestamps=true&previous=${previous}`
     const logLines: string[] = []
@@ -86,8 +86,8 @@ export async function collect(
     else missing.push(`${page}/${pod}.json: ${answer.ok ? `the speaker answered ${answer.status}` : answer.message}`)
   }
   const collectFromPod = (pod: PlainObject) => [
-    ...listAt(pod, 'spec', 'containers').map(({ name }) => collectLog(nameOf(pod), String(name), false)),
-    ...listRestarted(pod).map(({ name }) => collectLog(nameOf(pod), String(name), true)),
+    ...listAt(pod, 'spec', 'containers').map(({ name }) => collectLog(nameOf(pod), String(name))),
+    ...listRestarted(pod).map(({ name }) => collectLog(nameOf(pod), String(name), { previous: true })),
     ...(findRole(pod) === 'speaker' ? SPEAKER_PAGES.map((page) => collectPage(nameOf(pod), page)) : []),
   ]
 

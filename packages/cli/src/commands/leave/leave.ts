@@ -2,7 +2,7 @@
  * `clarion leave` removes what Clarion has written to the cluster, before a change to another load balancer. Services keep their
  * IPs.
  */
-import { type ClaimView, leaseName, OUR_CONDITIONS, type Outcome } from '@clarion/core'
+import { type ClaimView, leaseName, OUR_CONDITIONS, type Outcome, type ServiceView } from '@clarion/core'
 import { type ClusterConnection, mapInBatches } from '@clarion/diagnosis'
 import { type ApiClient, cleanService, dropBgpStatuses, dropClaim, dropKeptConfig, leftBehind } from '@clarion/kube'
 import { CommandRefused } from '@clarion/program'
@@ -84,12 +84,23 @@ async function chooseInstallation(
     throw new CommandRefused(
       `The controller ${rival.pod} in the namespace ${rival.namespace} manages the Services ${lbClass ? `of the class ${lbClass}` : 'without a class'}, so nothing was removed. Check --namespace and --lb-class. If that installation is abandoned, scale its controller to 0.`,
     )
-  // If the class is still unknown, "no class" is assumed, unless Clarion's leftover conditions are all on Services with a class.
+  if (!isClassKnown && serviceOfLease === undefined) refuseIfClassIsNeeded(services, otherControllers, namespace)
+  return { lbClass, otherControllers }
+}
+
+/**
+ * Checks the assumption that the installation had no class. It is wrong if Clarion's leftover conditions are all on Services with
+ * a class. Here the empty name stands for "no class".
+ */
+function refuseIfClassIsNeeded(
+  services: readonly ServiceView[],
+  otherControllers: readonly Controller[],
+  namespace: string,
+): void {
   const hasNoController = (name: string) => !otherControllers.some(({ lease }) => lease === leaseName(name))
   const withCondition = services.filter((service) => service.assignedCondition ?? service.announcedCondition)
   const abandonedClasses = new Set(withCondition.map((service) => service.loadBalancerClass ?? '').filter(hasNoController))
-  if (isClassKnown || serviceOfLease || abandonedClasses.size === 0 || abandonedClasses.has(''))
-    return { lbClass, otherControllers }
+  if (abandonedClasses.size === 0 || abandonedClasses.has('')) return
   const choices = Array.from(abandonedClasses, (name) => toCommand(option('lb-class', name))).join(' or ')
   throw new CommandRefused(
     `Nothing in the namespace ${namespace} tells the class to clean. Add ${choices}, or --lb-class= for no class.`,

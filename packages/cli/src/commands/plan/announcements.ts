@@ -1,4 +1,7 @@
-/** Computes how each Service is announced before and after a change, and warns of pools that lose either layer 2 or BGP. */
+/**
+ * Predicts how each Service is announced before and after a change, and warns of pools that lose either layer 2 or BGP. The change
+ * is either a set of manifests, or the migration from MetalLB, whose speakers announce by the same rules as Clarion's.
+ */
 
 import type { ClusterFacts } from '@clarion/cluster'
 import { type ConfigObjects, type Configuration, NO_BGP, poolOfAll, readConfig, type ServiceKey } from '@clarion/core'
@@ -17,45 +20,53 @@ const BGP_REFUSED: Reason = {
   remedy: 'fix the faults of the BGP objects before you move',
 }
 
-/**
- * Computes both announcements of each Service. This also works for a migration, because MetalLB announces by the same rules. If
- * the BGP objects are invalid, running speakers keep their last valid ones, but the new speakers of a migration have none.
- */
+/** Predicts both announcements of each Service. `after` has the predicted addresses, and `before` is undefined with --offline. */
 export function compareAnnouncements(
   before: ClusterFacts | undefined,
   after: ClusterFacts,
   options: ComparisonOptions,
 ): ReadonlyMap<ServiceKey, AnnouncedPair> {
-  const isMigration = options.folder === null
+  const isMigration = options.folder === null // The plan was given no manifests.
+  // If the BGP objects are invalid today, the speakers use older ones. The plan does not know those, and approximates them.
   const configBefore = before && readInForce(before, options, () => readWithoutPeers(before.config))
+  // Running speakers can fall back on today's BGP objects. The new speakers of a migration have nothing to fall back on.
   const configAfter = readInForce(after, options, () => (isMigration ? undefined : configBefore))
-  const electBefore = before && configBefore && electorOn(isMigration ? after : before, configBefore, options)
+  // A migration edits no object. Both sides use the predicted addresses, so that they differ only by the configuration in force.
+  const clusterBefore = isMigration ? after : before
+  const electBefore = clusterBefore && configBefore && electorOn(clusterBefore, configBefore, options)
   const electAfter = configAfter && electorOn(after, configAfter, options)
   const pairs = new Map<ServiceKey, AnnouncedPair>()
   for (const key of after.services.keys()) {
     const was = before?.services.has(key) ? electBefore?.(key) : undefined
     const will = electAfter?.(key)
-    const migrationEndsRoutes = isMigration && was?.routed && will?.no
+    // Invalid BGP objects are the cause of this. The elector would blame a missing advertisement or peer.
+    const migrationEndsRoutes = isMigration && was?.routed && will !== undefined && !isAnnounced(will)
     pairs.set(key, [was, migrationEndsRoutes ? { ...will, no: BGP_REFUSED } : will])
   }
   return pairs
 }
 
-/** Returns the configuration that the speakers would use. If the BGP objects are invalid, the BGP part comes from `lastValid`. */
+const isAnnounced = ({ no: refusal }: Announced): boolean => refusal === null
+
+/**
+ * Returns the configuration that the speakers would use, or undefined if the pools or L2Advertisements are invalid. If only BGP
+ * objects are invalid, speakers keep the BGP part of their last valid configuration, which `getLastValid` supplies.
+ */
 function readInForce(
-  facts: ClusterFacts,
+  { config: objects, nodes }: ClusterFacts,
   options: ComparisonOptions,
-  lastValid: () => ConfigInForce | undefined,
+  getLastValid: () => ConfigInForce | undefined,
 ): ConfigInForce | undefined {
-  const result = readConfig(facts.config, { nodes: facts.nodes })
+  const result = readConfig(objects, { nodes })
   if ('faults' in result) return undefined
   if (options.isBgpOff) return { config: { ...result.config, bgp: NO_BGP }, knowsPeers: true }
-  if (BGP_KINDS.some((kind) => options.unread.has(kind))) return readWithoutPeers(facts.config)
-  const fallback = result.bgpFaults.length === 0 ? undefined : lastValid()
-  const withOldBgp = fallback && readConfig(facts.config, { nodes: facts.nodes, before: fallback.config })
-  return withOldBgp && 'config' in withOldBgp
-    ? { ...fallback, config: withOldBgp.config }
-    : { config: result.config, knowsPeers: true }
+  if (BGP_KINDS.some((kind) => options.unread.has(kind))) return readWithoutPeers(objects)
+  const current = { config: result.config, knowsPeers: true }
+  if (result.bgpFaults.length === 0) return current
+  const lastValid = getLastValid()
+  if (lastValid === undefined) return current
+  const withOldBgp = readConfig(objects, { nodes, before: lastValid.config })
+  return 'config' in withOldBgp ? { config: withOldBgp.config, knowsPeers: lastValid.knowsPeers } : current
 }
 
 /**
@@ -89,12 +100,13 @@ export function warnOfLostProtocols(
   const warnings = new Set<string>()
   for (const service of after.services.values()) {
     const [was, will] = pairs.get(service.key) ?? []
-    if (was === undefined || will?.no !== null) continue
+    if (was === undefined || will === undefined || !isAnnounced(will)) continue
+    // The pool exists, because neither protocol announces a Service whose addresses are not in one pool.
     const warn = (what: string) => warnings.add(`IPAddressPool/${poolOfAll(service, pools)?.name} ${what}`)
     const losesRoutes = was.routed && !will.routed
-    const keepsOnlyBgp = was.node !== null && will.node === null && will.routed
+    const losesLayer2Owner = was.node !== null && will.node === null
     if (losesRoutes && !service.ips.every(isOnLan)) warn(LOSES_ROUTES)
-    if (keepsOnlyBgp && service.ips.some(isOnLan)) warn(LOSES_LAN)
+    if (losesLayer2Owner && will.routed && service.ips.some(isOnLan)) warn(LOSES_LAN)
   }
   return [...warnings]
 }

@@ -201,7 +201,8 @@ function changeOf(
   { isNew, isWidened, isRequested }: Pick<ChangeFacts, 'isNew' | 'isWidened'> & { readonly isRequested: boolean },
   context: ReasonContext,
 ): ServiceChange | undefined {
-  const [from, to] = [[...service.ips], [...addressesOf(decision)]]
+  const from = [...service.ips]
+  const to = [...addressesOf(decision)]
   const refusal = decisionReason(decision, context) ?? lossReason(decision, context)
   const node = { from: was?.node ?? null, to: to.length === 0 ? null : (will?.node ?? null) }
   const wasAlreadySilent = !isNew && was !== undefined && was.no !== null

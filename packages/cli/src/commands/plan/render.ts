@@ -54,7 +54,8 @@ function renderEffects(report: PlanReport, paint: Paint): string {
   const faultLines = faults.map((fault) => `  ${paint.bad(fault)}\n`).join('')
   const warningLines = warnings.map((warning) => `Warning: ${warning}\n`)
   if (!judged) {
-    return folder === null
+    const isMigration = folder === null
+    return isMigration
       ? `Clarion would refuse the configuration, and neither assign nor announce addresses until it is fixed:\n${faultLines}${warningLines.join('')}`
       : `The configuration would be refused, and the last valid one would stay in force:\n${faultLines}${warningLines.join('')}`
   }

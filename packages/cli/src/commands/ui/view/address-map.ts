@@ -13,11 +13,11 @@ const MAX_STRETCHES = 6
 const MAX_RANGES = 3
 
 /** Returns one row per IP family, with counts and a map. */
-export const mapPool = (plan: PoolPlan): readonly PoolRow[] => describePool(plan, true)
+export const mapPool = (plan: PoolPlan): readonly PoolRow[] => describePool(plan, { hasMap: true })
 /** Returns one row per IP family, with counts only. */
-export const countPool = (plan: PoolPlan): readonly PoolRow[] => describePool(plan, false)
+export const countPool = (plan: PoolPlan): readonly PoolRow[] => describePool(plan, { hasMap: false })
 
-function describePool({ view: pool, ranges, counts }: PoolPlan, hasMap: boolean): readonly PoolRow[] {
+function describePool({ view: pool, ranges, counts }: PoolPlan, { hasMap }: { readonly hasMap: boolean }): readonly PoolRow[] {
   return Array.from(counts, ([family, count]) => {
     const familyRanges = ranges.filter((range) => range.family === family)
     const stretches = hasMap ? familyRanges.flatMap((range) => range.stretches) : []

@@ -29,12 +29,12 @@ import { describeMove, isFresh } from './moves.ts'
 import { listPools } from './pools.ts'
 import { nodeWithTraffic, type Survey } from './survey.ts'
 import {
-  findDoubts,
   findNodeStates,
   groupTroubles,
   listFindings,
   listHeadlines,
   listProblems,
+  listReadFailures,
   listWarnings,
   type Trouble,
 } from './troubles.ts'
@@ -50,8 +50,11 @@ const ZONE_LABEL = 'topology.kubernetes.io/zone'
 export function buildView(survey: Survey, lastView: View | undefined, now: number): View {
   const { connection, allocation, speakers } = survey
   const findings = listFindings(survey)
-  const [warnings, readFailures] = [listWarnings(survey, findings), findDoubts(survey)]
+  const warnings = listWarnings(survey, findings)
+  const readFailures = listReadFailures(survey)
   const moves = speakers.moves.slice(0, MAX_MOVES)
+  const isHistoryCut = speakers.moves.length > MAX_MOVES
+  const oldestShownAt = moves.at(-1)?.at ?? null
   const verdict = evaluateCluster(survey, listHeadlines(survey, findings), warnings, readFailures)
   const untestedNote = survey.services.announced.length === 0 ? '' : ' No connection was tested: clarion doctor does that.'
   const view: View = {
@@ -61,7 +64,7 @@ export function buildView(survey: Survey, lastView: View | undefined, now: numbe
     verdict: { ...verdict, more: verdict.more + untestedNote },
     needs: [...listProblems(findings), warnings, readFailures].flatMap(listNeeds),
     moves: moves.map((move) => describeMove(move, now)),
-    movesSince: (speakers.moves.length > MAX_MOVES ? null : speakers.movesSince) ?? moves.at(-1)?.at ?? null,
+    movesSince: isHistoryCut ? oldestShownAt : (speakers.movesSince ?? oldestShownAt),
     limits: speakers.notes,
     nodes: listNodes(survey, findNodeStates(findings), now),
     routed: { ...tabulateRouted(survey), rest: { state: 'announced by BGP' } },

@@ -76,12 +76,10 @@ export async function describeSubject(
 
 async function describeOrRefuse({ kind, name }: Subject, survey: Survey): Promise<Description> {
   const { allocation, connection } = survey
-  if (
-    ['service', 'pool', 'address', 'reservation'].includes(kind) &&
-    allocation.isBlind &&
-    connection.whyUnreachable === undefined
-  )
-    return { notes: ['Objects that these details need cannot be read.'] }
+  const needsAllocation = ['service', 'pool', 'address', 'reservation'].includes(kind)
+  // While the API server is unreachable, the dialog shows the last known state instead.
+  const lacksObjects = allocation.isBlind && connection.whyUnreachable === undefined
+  if (needsAllocation && lacksObjects) return { notes: ['Objects that these details need cannot be read.'] }
   try {
     return await DESCRIBERS[kind](name, survey)
   } catch (error) {
@@ -90,18 +88,23 @@ async function describeOrRefuse({ kind, name }: Subject, survey: Survey): Promis
   }
 }
 
-async function describeService(key: string, survey: Survey): Promise<Description> {
-  const { connection, speakers } = survey
+/** Chooses the reachable speakers to ask about a Service, its owners first. */
+function chooseSpeakers(key: string, { connection, speakers }: Survey) {
   const owners = new Set(speakers.owners.filter(({ service }) => service === key).map(({ node }) => node))
   const unreachable = new Set([
     ...speakers.silent.map(({ from }) => from),
     ...speakers.nodes.filter(({ lost }) => lost).map(({ name }) => name),
   ])
-  const speakersToQuery = connection
+  return connection
     .speakers()
     .filter(({ from }) => !unreachable.has(from))
     .sort((a, b) => Number(owners.has(b.from)) - Number(owners.has(a.from)))
     .slice(0, MAX_QUERIED_SPEAKERS)
+}
+
+async function describeService(key: string, survey: Survey): Promise<Description> {
+  const { connection } = survey
+  const speakersToQuery = chooseSpeakers(key, survey)
   const at = new Date().toISOString()
   const evidence = joinEvidence(survey, survey.inspection)
   const service = connection.facts.services.get(key)

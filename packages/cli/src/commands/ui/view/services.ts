@@ -71,7 +71,8 @@ export function tabulateServices(route: Route, survey: Survey): ServiceTable {
 }
 
 function matchesFilter({ text, namespace, inPool, state, port }: ServiceFilter): (service: ListedService) => boolean {
-  const [part, wantedPort] = [text.trim().toLowerCase(), port.trim()]
+  const part = text.trim().toLowerCase()
+  const wantedPort = port.trim()
   return (service) =>
     (namespace === '' || service.view.namespace === namespace) &&
     (inPool === '' || service.pool === inPool) &&
@@ -119,7 +120,8 @@ const countValues = (values: readonly string[]): readonly Choice[] =>
 function describePods(view: ServiceView, { connection: { facts, unread } }: Survey, deadNodes: ReadonlySet<string>): Cell {
   if (unread.has('EndpointSlice')) return plain('unknown')
   const slices = facts.endpoints.get(view.key) ?? []
-  const [{ count, nodes }, withDeadNodes] = [countReadyPods(view, slices, deadNodes), countReadyPods(view, slices)]
+  const { count, nodes } = countReadyPods(view, slices, deadNodes)
+  const withDeadNodes = countReadyPods(view, slices)
   // The count is null if pods cannot be counted: with dual stack, or with endpoints that have no node.
   const text = count?.toString() ?? (nodes.length === 0 ? 'external' : `on ${countOf(nodes.length, 'node')}`)
   if (nodes.length === withDeadNodes.nodes.length) return plain(text)

@@ -106,7 +106,7 @@ const bindRole = (role: string): string => `bind the role ${role} to your accoun
  * Lists what the UI cannot read. Of the BGP kinds only BGPAdvertisements count: the role clarion-view omits BGPPeers on purpose,
  * and the sessions are known without them.
  */
-export function findDoubts(survey: Survey): readonly Trouble[] {
+export function listReadFailures(survey: Survey): readonly Trouble[] {
   const { unread, client, lease } = survey.connection
   const failures = [...unread.values()].filter(({ unread: kind }) => kind === 'BGPAdvertisement' || !isBgpKind(kind))
   const leaseTrouble = {

@@ -49,11 +49,12 @@ export function compareInstalled(live: Installed, base: Installed, pods: readonl
   const programs = [...pairs.map(({ theirs }) => theirs), ...pods.filter(({ role }) => !findWorkload(live, role))]
   const release = [...live.workloads, ...pods].map(releaseOf)[0]
   const hasWebhook = live.webhooks.some((webhook) => hooksOfMetalLB(webhook, live.namespace).length > 0)
-  const replacesManifest = release === undefined && programs.length > 0
+  const isChart = release !== undefined
+  const replacesManifest = !isChart && programs.length > 0
   const differences = [
     ...(owner ? compareOwner(owner, mainWorkload, live) : []),
     ...(replacesManifest ? compareManifest(live, base, pairs, owner) : []),
-    ...pairs.flatMap((pair) => compareResources(pair, neededMib, release !== undefined)),
+    ...pairs.flatMap((pair) => compareResources(pair, neededMib, isChart)),
     ...compareFlags(programs, base, hasWebhook),
     ...compareWebhooks(live, base, release),
     ...pairs.flatMap((pair) => comparePolicies(pair, live, release)),

@@ -24,10 +24,11 @@ export function listNextObjects({ live, base, release, differences }: Comparison
   // With the fullname `lb`, clarion-bgp becomes lb-bgp, speaker becomes lb-speaker, and metallb-system:view becomes lb:view.
   const nameInChart = ({ metadata }: AnyObject): string =>
     metadata.name.replace(/^clarion-|^(?=(controller|speaker|pod-lister)$)/, `${fullName}-`).replace(/^.*:/, `${fullName}:`)
+  const isChart = release !== undefined
   return base.objects
-    .filter((object) => !omitted.includes(nameOf(object)) && (release === undefined || object.kind !== 'Namespace'))
+    .filter((object) => !omitted.includes(nameOf(object)) && !(isChart && object.kind === 'Namespace'))
     .map((object) => {
-      const name = release === undefined ? nameInKustomization(object) : nameInChart(object)
+      const name = isChart ? nameInChart(object) : nameInKustomization(object)
       return { ...object, metadata: { ...object.metadata, name, namespace: object.metadata.namespace && live.namespace } }
     })
 }

@@ -28,7 +28,8 @@ const RENDERED_FILE = 'clarion-rendered.yaml'
 
 export function listSteps(change: SourceChange, options: StepOptions): Steps {
   const commands = commandsFor(change, options)
-  const { steps, stepsBack } = (change.release === undefined ? listManifestSteps : listChartSteps)(change, commands, options)
+  const isChart = change.release !== undefined
+  const { steps, stepsBack } = isChart ? listChartSteps(change, commands, options) : listManifestSteps(change, commands, options)
   const undo = change.differences.flatMap((difference) => difference.undo ?? []).map(commands.call)
   return {
     steps: [
