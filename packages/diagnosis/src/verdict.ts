@@ -61,6 +61,7 @@ export function listAttempts({ sample }: Pick<Evidence, 'sample'>, found: readon
   })
 }
 
+/** Returns the place at which a known fault breaks connections. 'Way' is the network path to the node. */
 function placeOf({ kind, why }: CheckFinding): KnownFault['place'] {
   if (kind === 'lost-pods') return 'Node'
   return why === 'NoEndpoints' ? 'Pod' : 'Way'
@@ -130,8 +131,8 @@ function evaluateConnections(
 }
 
 /**
- * Adds the doubts that checks have raised (`Row.doubt`). A reader may stop after the first sentence, so a failure comes first,
- * then the doubts, and then the limits of the test.
+ * Adds the questions that warnings and notes leave open (`Row.doubt`). A reader may stop after the first sentence, so a failure
+ * comes first, then these questions, and then the limits of the test.
  */
 function addDoubts(verdict: Verdict, found: readonly CheckFinding[]): Verdict {
   const byKind = Map.groupBy(

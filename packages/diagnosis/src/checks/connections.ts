@@ -1,4 +1,7 @@
-/** Turns the test connections to Services into findings. One firewall breaks many Services, so equal results share a line. */
+/**
+ * Turns the test connections of `doctor` into findings, one for each Service. A `Trial` has the raw results, such as "port 80
+ * timed out". `classifyTrial` evaluates them, and adds the probable place of the fault, a message and a fix.
+ */
 
 import { isUnread } from '../cluster/reading.ts'
 import { nameSome } from '../cluster/speaker-answers.ts'
@@ -21,6 +24,7 @@ export function checkConnections({ sample }: Evidence): readonly Finding[] {
   return [...findings, ...listSparedPorts(sample), ...(sample.others.length === 0 ? [] : [skipped(overLimitMessage)])]
 }
 
+/** Adds a note about the ports, such as SSH, that got no test connection because their servers may ban this machine. */
 function listSparedPorts({ trials }: Sample): readonly Finding[] {
   const ports = trials.flatMap(({ service, sparedPorts = [] }) => sparedPorts.map(({ port }) => `${service.key}:${port}`))
   const message = `these ports were not tested, because their servers may ban clients that do not log in: ${ports.join(', ')}`
@@ -42,15 +46,16 @@ function describeLikeness(trial: Trial, { place, caveat, ports, message }: Attem
   return [place, caveat, trial.other?.is, ports.some(isErratic), subnetCause, failureTraits, ...dnsCodes].join()
 }
 
-/** Describes the result without an IP or a port, so that all Services that suffer from one cause share a line. */
+/** Words the result without an IP or a port. `doctor` prints this short form if another finding explains the result. */
 function describeState({ result, ports }: Attempt): string {
   if (result !== 'Reached') return result === 'Failed' ? 'connections fail' : 'not tested'
   return ports.every(isAccepted) && !ports.some(lacksReply) ? 'the connections from here worked' : 'some connections fail'
 }
 
 /**
- * A caveat turns "ok" into a note, and a problem into a warning. A server that hangs up is no failure: it may do so on purpose,
- * and has shown that packets pass both ways.
+ * Rates the result. A `caveat` is a reason why real clients may fare differently, such as a test from inside the cluster. It
+ * turns "ok" into a note, and a problem into a warning. A server that hangs up is no failure: it may do so on purpose, and has
+ * shown that packets pass both ways.
  */
 function levelOf({ result, ports, caveat }: Attempt): Level {
   if (result === 'Untried') return 'skipped'

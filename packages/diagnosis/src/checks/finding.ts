@@ -1,8 +1,8 @@
 /** The result of a check. */
 
 /**
- * Only a problem changes the exit code, and run-checks.ts decides whether the problem of a check keeps that level. A warning may be
- * intended, or harmless. A note is no fault. A skipped check was not possible from here, and the message has the reason.
+ * Only a problem changes the exit code. run-checks.ts lowers a problem to a warning if no observed failure confirms it. A warning
+ * may be intended, or harmless. A note is no fault. A skipped check was not possible from here, and the message has the reason.
  */
 export type Level = 'ok' | 'note' | 'warning' | 'problem' | 'skipped'
 
@@ -32,7 +32,7 @@ export interface Finding {
   readonly why?: string
   /** A complete line that `doctor` prints in place of "name: state: message". */
   readonly line?: string
-  /** A grouping key. Findings of one row with the same level and key share a line, although their messages differ. */
+  /** `doctor` merges the findings of one row of table.ts that have the same level and key, even if their messages differ. */
   readonly likeness?: string
 }
 

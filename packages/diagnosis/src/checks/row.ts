@@ -1,4 +1,7 @@
-/** The form of a row in the table of checks, and the pieces from which rows are made. */
+/**
+ * The type of a row in table.ts, and helpers that build rows. A row looks for one kind of fault, and may name earlier rows as its
+ * causes. For example, the row `waiting` finds Services without an IP, and `no-leader` can be the cause of that.
+ */
 
 import { countOf } from '@clarion/ui'
 import { isUnread } from '../cluster/reading.ts'
@@ -25,7 +28,7 @@ export interface Row<Kind extends string> {
    * The row's problems are observed failures. Without this flag they become warnings, unless they explain an observed failure.
    */
   readonly isSeen?: true
-  /** The urgency of the row's problems, and their headline on the web page. Rows that the page cannot show have none. */
+  /** The urgency of the row's problems, and their headline on the web page. The default is a risk, "The check … fails". */
   readonly headline?: readonly [(typeof URGENCIES)[number], Headline]
   /**
    * The earlier rows that can explain this row's findings. The first match counts: the finding is listed under that cause,
@@ -40,7 +43,8 @@ export interface Row<Kind extends string> {
   /** Returns the findings to add, usually an "ok", if no row with this `check` has found a problem so far. */
   readonly otherwise?: Find
   /**
-   * Words a doubt about the subjects of the row's notes and warnings. A doubt keeps the verdict of `doctor` from being "Works".
+   * Words what the row's notes and warnings leave open, such as "Perhaps no load balancer announces shop/web." `doctor` adds this
+   * sentence to its verdict, which then cannot be "Works".
    */
   readonly doubt?: (names: string) => string
   /** The row's problems name Services that serve no client. */

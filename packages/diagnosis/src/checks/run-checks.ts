@@ -38,6 +38,7 @@ export function runChecks(evidence: Evidence, { onlyLocal = false } = {}): reado
   return findings.map((finding) => (isUnproven(finding) ? { ...finding, level: 'warning' } : finding))
 }
 
+/** Runs the rows in their order. Each row can depend on the problems of the rows before it. */
 function findWithCauses(evidence: Evidence, onlyLocal: boolean): readonly CheckFinding[] {
   const problems = new Map<string, Problems>()
   const failedChecks = new Set<string>()
@@ -68,6 +69,7 @@ function findWithCauses(evidence: Evidence, onlyLocal: boolean): readonly CheckF
   })
 }
 
+/** Returns the problems of earlier rows that explain the finding, according to the `causes` of its row. */
 function findCauses(
   finding: Finding,
   kind: CheckKind,
@@ -78,7 +80,7 @@ function findCauses(
   if (isRemark || finding.level === 'skipped') return []
   for (const [earlier, explains] of Object.entries(CHECKS[kind].causes ?? {})) {
     const earlierProblems = problems.get(earlier)
-    // A mere suspicion can explain an observed failure, but not another suspicion.
+    // A row without `isSeen` only suspects a fault. Such a suspicion can explain an observed failure, but not another suspicion.
     const mayExplain = CHECKS[earlier as CheckKind].isSeen || isObservedFailure(finding, kind)
     const subjects = earlierProblems && mayExplain && explains(finding, evidence)
     if (!subjects) continue

@@ -1,7 +1,9 @@
 /**
- * Reads the controllers' Lease again and again. The answers also prove that the API server is there: a watch through a dead VPN is as
- * silent as one of a calm cluster. Over HTTP/1.1 or through a reverse proxy, the read may succeed on a new connection while the watches
- * are dead. `followApi` notices that within 30 s.
+ * Polls the Lease of the controllers' leader election, to learn whether a controller leads.
+ *
+ * The answers also prove that the API server is reachable. Watches cannot show that: one through a dead VPN is as silent as one
+ * of a calm cluster. Over HTTP/1.1 or through a reverse proxy, a poll may succeed on a new connection while the watches are dead.
+ * `followApi` notices that within 30 s.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { LEAD_TIMES, type LeaseView, leaseName } from '@clarion/core'
@@ -30,7 +32,7 @@ export interface FollowedLease {
   whyUnreachable: string | undefined
   /** When the API server last answered, in milliseconds since the epoch. */
   answeredAt: number
-  /** It is called when the API server answers again, after a failure or a long pause. */
+  /** Called when the API server answers again, after a failure or a long pause. */
   onReturn?: () => void
   close(): void
 }
@@ -44,16 +46,17 @@ export async function followLease(
 ): Promise<FollowedLease> {
   let renewal = { version: '', seenAt: 0 }
   let isClosed = false
-  let cancel = () => {}
+  let cancelTimer = () => {}
   const followed: FollowedLease = {
     lease: undefined,
     whyUnreachable: undefined,
     answeredAt: 0,
     close() {
       isClosed = true
-      cancel()
+      cancelTimer()
     },
   }
+  /** Sends a request, and records whether the API server has answered. */
   const request = async (apiRequest: ApiRequest) => {
     const answer = await client.request(apiRequest)
     // The watches may have died while this machine slept. Only the wall clock counts that time.
@@ -66,6 +69,7 @@ export async function followLease(
   }
   const requestLease = leasePort({ client: { request }, namespace, name: leaseName(lbClass), wallNow: Date.now, onTrouble() {} })
 
+  /** Empties the holder of a Lease whose version has not changed for too long, by our own clock. */
   function clearHolderIfExpired(lease: FollowedLease['lease']): FollowedLease['lease'] {
     if (typeof lease !== 'object') return lease
     if (lease.version !== renewal.version) renewal = { version: lease.version, seenAt: clock.now() }
@@ -74,15 +78,15 @@ export async function followLease(
 
   async function poll(): Promise<void> {
     let before = summarize(followed)
-    cancel = clock.after(OVERDUE_MS, () => {
+    cancelTimer = clock.after(OVERDUE_MS, () => {
       followed.whyUnreachable ??= 'The API server does not answer, or your login has not finished.'
       before = summarize(followed)
       onChange()
     })
-    const answer = await requestLease({ do: 'read' }, ANSWER_WITHIN_MS).finally(cancel)
+    const answer = await requestLease({ do: 'read' }, ANSWER_WITHIN_MS).finally(cancelTimer)
     if (isClosed) return
     followed.lease = 'lease' in answer ? clearHolderIfExpired(answer.lease) : undefined
-    cancel = clock.after(READ_EVERY_MS, poll)
+    cancelTimer = clock.after(READ_EVERY_MS, poll)
     if (summarize(followed) !== before) onChange()
   }
 
@@ -123,6 +127,7 @@ export async function confirmLease(
 const summarize = ({ lease, whyUnreachable }: FollowedLease): string =>
   `${typeof lease === 'object' ? lease.holder : lease} ${whyUnreachable}`
 
+/** Says why the API server counts as unreachable. A Lease that is forbidden or absent still proves that it answers. */
 function whyAway(answer: ApiAnswer): string | undefined {
   if (answer.ok || answer.status === 403 || answer.status === 404) return undefined
   return whyUnread({ unread: 'Service', why: answer.status === 401 ? 'Unauthorized' : 'Unavailable', message: answer.message })

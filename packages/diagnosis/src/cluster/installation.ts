@@ -29,7 +29,7 @@ export interface InstalledProgram {
 
 export interface Installation {
   readonly programs: readonly InstalledProgram[]
-  /** It is false if pods could not be listed, so that an empty `programs` proves nothing. */
+  /** False if pods could not be listed, so that an empty `programs` proves nothing. */
   readonly isKnown: boolean
 }
 
@@ -66,7 +66,10 @@ const template = z.object({ metadata: pod.shape.metadata.pick({ labels: true }),
 
 type Client = Pick<ApiClient, 'request'>
 
-/** Finds the installation, also if -n names the namespace of a Service. */
+/**
+ * Finds the installation and its settings. The option -n can name Clarion's namespace, or that of some Services. So if `-n shop`
+ * finds neither pods nor pools of Clarion, the search is repeated without -n, and `shop` becomes the `serviceNamespace`.
+ */
 export async function locateInstallation(
   client: Client,
   options: ClusterOptions,
@@ -99,12 +102,15 @@ async function hasPools(client: Client, namespace: string): Promise<boolean> {
   return Boolean(ifRead(await readObjects(client, path))?.objects.length)
 }
 
-/** Looks in the namespace of the options first. Other namespaces are searched only if the user named none. */
+/**
+ * Finds the pods of one installation. It looks in `options.namespace` first, and in all namespaces only if the user named none.
+ * `options.given` has the names of the options on the command line.
+ */
 async function findInstallation(client: Client, options: ClusterOptions): Promise<Installation> {
   const hasWantedClass = ({ lbClass }: InstalledProgram) => !options.given.has('lbClass') || lbClass === options.lbClass
   const inNamespace = await listPrograms(client, options.namespace)
   const listed = inNamespace?.some(hasWantedClass) || options.given.has('namespace') ? inNamespace : await listPrograms(client)
-  // With a class that no installation has, the user asks what a change of the class would do.
+  // If no installation has the class of --lb-class, all are candidates: the user asks what a change of the class would do.
   const candidates = listed?.some(hasWantedClass) ? listed.filter(hasWantedClass) : (listed ?? [])
   // The pods of one installation share a namespace and a class. Among several installations, the options must match one.
   const byOptions = Map.groupBy(candidates, formatOptions)
@@ -170,6 +176,7 @@ type Container = z.output<typeof container>
 
 const hasVariable = ({ env }: Container, prefix: string): boolean => env.some(({ name }) => name.startsWith(prefix))
 
+/** Whether the container runs MetalLB or Clarion. */
 export const isProgram = (container: Container): boolean =>
   hasVariable(container, 'METALLB_') || /metallb|clarion/.test(container.image)
 

@@ -32,7 +32,7 @@ type Match = 'yes' | 'perhaps' | 'no'
 
 export interface Policy {
   readonly name: string
-  /** It is false if the policy's selector was not read, so that the policy may be meant for other pods. */
+  /** False if the policy's selector was not read, so that the policy may be meant for other pods. */
   readonly selectsPods: boolean
   /** No rule opens the port, so every client fails like this machine. Otherwise the policy may admit other clients. */
   readonly admitsNobody?: boolean
@@ -99,6 +99,7 @@ function findRestricting(
   const selective = selecting.find(({ rules }) => rules.some((rule) => !admitsEverybody(rule, family)))
   if (selective !== undefined) return { name: selective.name, selectsPods: true }
 
+  // Any remaining rule admits everybody and perhaps covers the port. So the port is surely closed only if there is no rule.
   const [first] = selecting
   if (first === undefined || selecting.some(({ rules }) => rules.length > 0)) return undefined
   return { name: first.name, selectsPods: true, admitsNobody: true }
@@ -124,7 +125,10 @@ function matchPort({ ports }: IngressRule, { protocol, targetPort }: Destination
   return ranges.some(({ port }) => typeof port !== typeof targetPort) ? 'perhaps' : 'no'
 }
 
-/** If the pods cannot be read, only the labels in the Service's selector are known, and any other label may match. */
+/**
+ * Whether a policy selects all of the Service's pods ("yes"), some ("perhaps") or none. If the pods cannot be read, only the
+ * labels in the Service's selector are known, and any other label may match.
+ */
 function matchPods(
   { matchLabels, matchExpressions }: z.output<typeof podSelector>,
   pods: readonly Labels[],
@@ -144,6 +148,7 @@ function matchPods(
   return selected.length === pods.length ? 'yes' : 'perhaps'
 }
 
+/** Evaluates one label requirement. NotIn and DoesNotExist are the negations of In and Exists. */
 function meets(labels: Labels, { key, operator, values }: Requirement): boolean {
   const value = labels[key]
   const hasLabel = value !== undefined && (values.length === 0 || values.includes(value))

@@ -54,8 +54,8 @@ export interface ServiceSpec {
 }
 
 /**
- * Lists the objects at an API path, or returns undefined if that fails or times out. Single objects are listed too, because the
- * role clarion-view may list objects, but not get them.
+ * Lists the objects at an API path, or returns undefined if that fails or times out. A single Service is listed too, because the
+ * role clarion-view may list Services, but not get them.
  */
 export type ListObjects = <T>(path: string, item: z.ZodType<T>) => Promise<readonly T[] | undefined>
 
@@ -126,7 +126,10 @@ export async function readWorkloads(services: readonly ServiceView[], client: Ap
   return new Map(await Promise.all(reading))
 }
 
-/** Returns undefined for a Service without a selector, whose endpoints another program writes. */
+/**
+ * Finds out why a Service has no ready pod. Returns undefined if it has no selector, so that another program writes its
+ * endpoints.
+ */
 export async function findWorkload(view: Named, list: ListObjects): Promise<Workload | undefined> {
   const labels = (await readSpec(view, list))?.selector
   if (labels === undefined) return { is: 'unreadable' }

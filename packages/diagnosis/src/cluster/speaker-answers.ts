@@ -124,7 +124,7 @@ function parseAnswer<T>(schema: z.ZodType<T>, body: unknown): Read<T> {
   return { failure: `its answer does not fit this version of clarion: ${field}: ${issue?.message ?? 'cannot be read'}` }
 }
 
-/** Whether the reporting speaker knows that the node answers: it may answer on links that the speaker does not have. */
+/** Whether a speaker's report names the node as the IP's owner, or as the owner on one of that speaker's links (`holders`). */
 export const namesOwner = ({ owner, holders = [] }: OwnerState, node: string | null): boolean =>
   owner === node || holders.some((linkOwner) => linkOwner.node === node)
 

@@ -1,6 +1,8 @@
 /**
- * Decides from the reports of all speakers which nodes are lost and which answer. The stream of a node without power does not end: it
- * stays open and silent. So a report that others contradict counts only after its speaker has been heard again.
+ * Decides which nodes are lost and which answer for an IP, from the latest report ("testimony") of each speaker.
+ *
+ * Reports can contradict each other. If n1 loses power, its stream stays open and silent, so its last report still says that it
+ * owns an IP, while n2 reports that it has taken that IP. The report of n1 then counts again only after n1 has sent more data.
  */
 
 import type { ClusterFacts } from '@clarion/cluster'
@@ -35,6 +37,7 @@ export function findMissed(nodes: Iterable<string>, speakers: readonly SpeakerSu
     const others = voters.filter(({ node }) => node !== name)
     const missing = others.filter(({ members, lost }) => lost.has(name) || members?.has(name) === false)
     if (2 * missing.length > others.length)
+      // The earliest time of loss counts. Times in RFC 3339 sort as text.
       missed.set(name, missing.flatMap(({ lost }) => lost.get(name) ?? []).sort()[0] ?? null)
   }
   return missed

@@ -1,6 +1,9 @@
 /**
- * Turns the test connections to one Service (a `Trial`) into a verdict, a message and a fix. A "caveat" says why real clients may
- * fare differently from this machine. It never turns a failure into a success.
+ * Turns the raw results of the test connections to one Service (a `Trial`) into a verdict, a message and a fix (an `Attempt`).
+ *
+ * The `place` of a failure is where to look for the fault: the network path, the node or the pod. A `caveat` says why real
+ * clients may fare differently, such as "spec.loadBalancerSourceRanges may block this machine". It never turns a failure into a
+ * success. The `vantage` says whether this machine is a node, a pod, or outside the cluster.
  */
 import { cidrContains, familyOf } from '@clarion/inet'
 import { countOf } from '@clarion/ui'

@@ -10,7 +10,10 @@ import { isAccepted, lacksReply, type NodeComparison, type Share } from './trial
 const MAX_COMPARED_NODES = 3
 const EXCLUDE_LABEL = 'node.kubernetes.io/exclude-from-external-load-balancers'
 
-/** Tries the nodes that get the traffic, and those that would get it next. `tryNodePort` gives undefined for a node without an address. */
+/**
+ * Tries the node port on the nodes that get the Service's traffic (`used`), and on those that would get it next. Returns
+ * undefined unless a used node fails while another works. `tryNodePort` returns undefined for a node that cannot be dialled.
+ */
 export async function compareNodes(
   site: Site,
   service: ServiceView,

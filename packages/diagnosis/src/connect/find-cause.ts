@@ -28,6 +28,7 @@ export interface Cause {
 export const findOwnIpInSubnet = (own: Trial['own'], ip: Ip | undefined): Ip | undefined =>
   ip && own.find(({ subnet }) => cidrContains(subnet, ip))?.ip
 
+/** Returns the most likely cause. Known mistakes come first, then a difference between nodes, and last the node port's result. */
 export function findCause(trial: Trial, failure: Failure): Cause {
   const { port, result, comparison } = failure
   const atNodePort = failure.atNodePort?.result
@@ -109,6 +110,7 @@ export function isOutsideSubnets({ isRouted, inSubnet, own, node, address }: Tri
 const adviseOnPool = ({ node, address }: Trial): string =>
   `give the pool free IPs of the subnet of ${node?.ip}, or route the pool to the nodes’ LAN. To see the present route: ip route get ${address}`
 
+/** Returns the next step for a Service whose node port works, while its external IP fails. */
 function adviseOnNetworkPath(trial: Trial, failure: Failure): string {
   const { address, node, isRouted, ports } = trial
   if (!isOpen(failure) && ports.some(isOpen))
@@ -122,6 +124,7 @@ function adviseOnNetworkPath(trial: Trial, failure: Failure): string {
   return mayBeUnusable ? `if it is the first or last IP of the nodes’ subnet, ${AVOID_IP}. Otherwise ${capture}` : capture
 }
 
+/** Returns the next step for a fault between a node and the pods. */
 function adviseOnNode({ vantage, node, service }: Trial, failure: Failure): string {
   const name = vantage === 'outside' ? (failure.comparison?.failing[0] ?? node?.name) : 'this node'
   const worksSometimes = [failure, failure.atNodePort ?? failure].some(isErratic)

@@ -54,7 +54,7 @@ export async function dialRepeatedly(
   }
 }
 
-/** Counts the failures if they all follow the successes, and there are both. */
+/** Counts the failures in a series like "ok, ok, failed, failed", which suggests a rate limit. Any other pattern gives 0. */
 function countTrailingFailures(attempts: readonly ExchangeResult[]): number {
   const accepted = attempts.filter(isAccepted).length
   return accepted > 0 && attempts.slice(0, accepted).every(isAccepted) ? attempts.length - accepted : 0

@@ -57,9 +57,11 @@ export async function sweepServices(
     stagger(
       controlServices,
       (service) => tryService(service, 'one connection'),
+      // The controls are spread over the time that the retries take.
       (failed.length * betweenServicesMs) / controlServices.length,
     ),
   ])
+  // A rate limit makes the failed retries inconclusive. A ban, under which all controls fail, does so for every failure.
   const isLimited = controls.filter(hasFailed).length >= (controls.length > FEW_CONTROLS ? 2 : 1)
   const isBanned = controls.length > 1 && controls.every(hasFailed)
 

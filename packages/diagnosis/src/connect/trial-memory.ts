@@ -14,7 +14,10 @@ type TryServices = (services: readonly ServiceView[]) => Promise<readonly (Trial
 /** The key includes the IPs and ports, so that a Service is tried again when they change. */
 const cacheKeyOf = ({ key, ips, ports }: ServiceView): string => [key, ips, ports].join(' ')
 
-/** Whether the trial must not be repeated, because more connections would reach a port that works, or feed a rate limit. */
+/**
+ * Whether the trial must not be repeated: more connections would feed a rate limit, or reach a port that works. A port that works
+ * only sometimes is retried.
+ */
 const isSettled = ({ ports, doubt, failure }: Trial): boolean =>
   doubt !== undefined || failure?.isLimited === true || (ports.some(isOpen) && !ports.some(isErratic))
 

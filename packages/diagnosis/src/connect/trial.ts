@@ -1,4 +1,10 @@
-/** The types of a connection test. A `Trial` has the raw results for one Service, and an `Attempt` the verdict on them. */
+/**
+ * The types of a connection test, from raw to evaluated:
+ *
+ * - A `Share` counts the connections to one port: "3 of 8 were accepted".
+ * - A `Trial` has these counts for one Service, and the clues that were collected about a failure.
+ * - An `Attempt` is the evaluation of a trial by classify-trial.ts: a verdict, a message and a fix.
+ */
 import type { ServiceView } from '@clarion/core'
 import type { Cidr, Ip } from '@clarion/inet'
 import type { DialResult, OwnAddress } from '../cluster/dial.ts'
@@ -31,8 +37,9 @@ export interface Trial {
   readonly isRouted: boolean
   /** Whether the IP is in a subnet of its owner. It is undefined unless the owner's speaker has reported that. */
   readonly inSubnet: boolean | undefined
+  /** The clues about one of the failed ports, or undefined if all connections were accepted. */
   readonly failure: Failure | undefined
-  /** Why a failure among many connections may not be the fault of this Service. */
+  /** Why the result may say nothing about this Service, such as a rate limit that blocks this machine. sweep.ts sets it. */
   readonly doubt?: string
 }
 

@@ -20,7 +20,7 @@ import { findNode, findVantage, type NodeAddress, reachNode } from './vantage.ts
 
 export const MAX_PORTS = 16
 export const PORTS_UNREAD = 'its ports could not be read from the API server'
-/** If only one port is tried, this order chooses it. A reply to an earlier request proves more. */
+/** If only one port is tried, its protocol is chosen in this order. A reply to TLS proves the most. */
 const REQUESTS_BY_PREFERENCE = ['tls', 'http', 'dns', 'none']
 const ONE_CONNECTION = `Beyond a sample of ${SAMPLE_SIZE}, each Service got only one connection.`
 
@@ -92,6 +92,7 @@ export async function tryServices(
     return isTried(trial) ? joinFamilies(service.ips, trial, other && isTried(other) ? other : undefined) : trial
   }
 
+  /** Tests the ports of one IP, and collects clues about one port that fails. */
   async function tryAddress(service: ServiceView, address: Ip, depth: Depth): Promise<Trial | Untried> {
     const leaveOut = (untried: string): Untried => ({ service: service, untried })
     const spec = await readSpec(service, list)
@@ -105,6 +106,8 @@ export async function tryServices(
     const owner = owners.find((candidate) => candidate.address === address && candidate.node !== null)
     const pods = countPodsByNode(facts.endpoints.get(service.key))
     const [anyNode = ''] = [...pods.keys(), ...facts.nodes.keys()]
+    // The node to test is the one that gets the traffic. While a speaker restarts, another answers with its MAC (`standsInFor`).
+    // Without a layer 2 owner, a node with a pod is preferred.
     const node = findNode(owner?.standsInFor ?? owner?.node ?? anyNode, address, facts)
     const reaching = node !== undefined && reachOnce(node)
     // With externalTrafficPolicy: Local in layer 2, all connections stay on the owner, so more would reach no other node.
@@ -162,6 +165,7 @@ async function tryPorts(
   )
 }
 
+/** Words the faults that these connections could not have shown. */
 function listUnproven(
   key: ServiceKey,
   { hasAffinity, ports }: ServiceSpec,

@@ -154,6 +154,7 @@ async function separateProxies(
     const controls = link ? chooseControls(link, answer.address, known) : []
     const isProxy = (mac: Mac) => controls.filter((ip) => controlReplies.has(`${mac} ${ip}`)).length === PROXY_CONTROL_COUNT
     const { proxies = [], hosts = [] } = Object.groupBy(answer.macs, (mac) => (isProxy(mac) ? 'proxies' : 'hosts'))
+    // If only proxies have answered, they stay in `macs`, or the IP would look unanswered.
     return countAnswerers(answer.address, hosts.length) === 0 ? answer : { ...answer, macs: new Set(hosts), proxies }
   })
 }
@@ -164,6 +165,7 @@ async function separateProxies(
  */
 function chooseControls(link: Link, address: Ip, { ofNodes, ofServices }: KnownAddresses): readonly Ip[] {
   const nodes = isInSubnet(link, address) ? ofNodes.filter((ip) => familyOf(ip) === 'ipv4' && isInSubnet(link, ip)) : []
+  // XOR with 1 to 255 gives the other IPs of the /24, beginning with those in the smallest common subnet.
   const nearby = Array.from({ length: NEARBY_ADDRESSES }, (_, i) => ipFromInt(ipToInt(address) ^ BigInt(i + 1), 'ipv4'))
   const isUnrelated = (ip: Ip) => ip !== address && !ofServices.has(ip) && !link.addresses.some((own) => own.ip === ip)
   return [...new Set([...nodes, ...nearby])].filter(isUnrelated).slice(0, PROXY_CONTROL_COUNT)

@@ -1,5 +1,5 @@
 /**
- * Gathers everything that the checks evaluate, in three steps. A field that a step has not filled says why.
+ * Gathers everything that the checks evaluate, in three steps. A `Reading` that was not gathered has the reason in `failure`.
  *
  *     survey       objects and the speakers' reports          the web page watches them
  *     inspection   further objects, and queries to the pods   the web page repeats it from time to time
@@ -170,6 +170,7 @@ export async function probeWebhook(connection: ClusterConnection): Promise<Probe
 /** At most this many Services get test connections. */
 export const MAX_TRIED = 500
 
+/** The results of the test connections. */
 export interface Sample {
   readonly trials: readonly (Trial | Untried)[]
   /** The Services beyond MAX_TRIED, which were not tested. */

@@ -41,13 +41,14 @@ export interface Machine {
   readonly here: SpeakerState | undefined
   /** This machine is known not to be a node. */
   readonly isElsewhere: boolean
-  /** The user has named the addresses, so they should answer wherever this machine stands. */
+  /** The user has named the IPs, so they should answer even if this machine is not a node. */
   readonly isNamed: boolean
   readonly read: ReadText
   /** Why no packet socket can be opened, if that is so. */
   readonly packetFault: LinkFault | undefined
   readonly netlinkFault: LinkFault | undefined
   readonly subnets: readonly Cidr[]
+  /** The interfaces on which a speaker may announce, or undefined if they cannot be listed. */
   readonly links: CountingLinks | undefined
   readonly selections: readonly Selection[]
   readonly usesBgp: boolean
@@ -106,7 +107,7 @@ export async function probeMachine(
   ])
   const arp = mayBeOnOtherLan ? await discardIfOnOtherLan(answers, facts) : answers
 
-  const place = {
+  const network = {
     here,
     isElsewhere,
     isNamed,
@@ -116,7 +117,7 @@ export async function probeMachine(
     usesBgp: bgpIps.size > 0,
   }
   const kernel = { read: readText, packetFault: packetSocketFault(), netlinkFault: netlinkFault() }
-  return { ...place, ...kernel, gossipPorts, far, arp, byRoute, unaskedByRoute: addresses.length - MAX_PINGED_IPS }
+  return { ...network, ...kernel, gossipPorts, far, arp, byRoute, unaskedByRoute: addresses.length - MAX_PINGED_IPS }
 }
 
 /** Lists the links on which this machine's speaker answers for the IP. That speaker does not see this machine's ARP requests. */

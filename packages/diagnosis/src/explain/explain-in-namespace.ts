@@ -67,6 +67,7 @@ async function readNamespace(cluster: ClusterConnection, name: string): Promise<
   return unread.has('Service') ? undefined : { ...cluster, facts: read.facts, unread }
 }
 
+/** Reconstructs the controller's decision from the Service's status. */
 function readDecision({ key, ips, allocatedFromPool, assignedCondition: condition }: ServiceView): DecisionPart {
   const remedy = `correct what the Service requests, or ask an administrator of the cluster to run: clarion explain ${key}`
   const message =

@@ -107,6 +107,9 @@ function findEligibleNodes(candidates: readonly CandidatePart[], bgp: Explanatio
   return new Set([...rankedCandidates, ...routesWithPeer].map(({ node }) => node))
 }
 
+/**
+ * Adds a failed health check to a node's role in the election (`standing`), with the fix if it affects that role or the owner.
+ */
 function showHealth(candidate: CandidatePart, health: NodeHealth | undefined): CandidatePart {
   if (health === undefined) return candidate
   const standing = applyHealth(candidate.standing, health)
@@ -139,6 +142,7 @@ function chooseFindings({ key, ips }: ServiceView, findings: readonly CheckFindi
   )
 }
 
+/** Words the findings as notes. Findings about other objects than Services are merged as in `doctor`. */
 const writeNotes = (relevantFindings: readonly CheckFinding[]): readonly Pick<Finding, 'message' | 'remedy'>[] =>
   [...Map.groupBy(relevantFindings, ({ kind }) => kind).values()].flatMap<Pick<Finding, 'message' | 'remedy'>>((alike) =>
     alike[0]?.is === 'service'

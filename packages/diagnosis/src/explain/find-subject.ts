@@ -10,7 +10,7 @@ import { type AddressRow, toAddressRow } from '../reports/address-words.ts'
 import { surveyPools } from '../reports/survey-pools.ts'
 import { findNodePort, parseTarget, type Target } from './target.ts'
 
-/** `sharers` are further Services with the address. An address without a Service has only its row of the address plan. */
+/** A Service with the other Services that share its IP, or else an IP without a Service, as `clarion addresses` shows it. */
 export type ExplainedSubject =
   { readonly key: ServiceKey; readonly sharers: readonly ServiceKey[] } | { readonly address: AddressRow }
 
@@ -40,11 +40,13 @@ export async function findSubject(
   if (ip !== undefined) return findByAddress(ip, connection, target?.port)
   const { services } = connection.facts
   const key = `${prefix}/${name}`
+  // In `svc/web` the prefix is the kind, unless a namespace `svc` really has that Service.
   if (prefix !== undefined && (!KIND.test(prefix) || services.has(key))) return { key, sharers: [] }
   const namesakes = options.allNamespaces ? [...services.keys()].filter((serviceKey) => serviceKey.endsWith(`/${name}`)) : []
   if (namesakes.length > 1) throw new CommandRefused(`Several Services have this name. Choose one: ${nameSome(namesakes)}.`)
   if (namesakes[0] !== undefined) return { key: namesakes[0], sharers: [] }
   const keys = listNamespacesToSearch(connection, options).map((namespace) => `${namespace}/${name}`)
+  // If no such Service exists, the first key is returned, so that the error can name it.
   return { key: keys.find((serviceKey) => services.has(serviceKey)) ?? keys[0] ?? key, sharers: [] }
 }
 

@@ -58,6 +58,7 @@ export async function evaluateTarget(
   const message = isNodePort
     ? `${port} is a node port of ${key}, which is meant for the nodes’ own IPs. At its external IP, use port ${nodePortOwner.port}.`
     : `${key} has no port ${port}. Its ports are ${nameSome(ports)}.`
+  // A node port does work at a node's IP. An IP that is not the Service's external one may be such an IP.
   const mayWork = isNodePort && (!addresses.includes(ip) || listNodeIps(connection.facts).includes(ip))
   return { ...explanation, verdict: { outcome: mayWork ? 'CannotTell' : 'Fails', message } }
 }

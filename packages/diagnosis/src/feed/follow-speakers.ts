@@ -22,9 +22,7 @@ const MIN_PAUSE_MS = 1_000
 const PAUSE_PER_SPEAKER_MS = 40
 
 export interface FeedOptions {
-  /**
-   * Called when the report may have changed. It is not called while nothing happens, nor for changes of the cluster's objects.
-   */
+  /** Called when a speaker reports a change, fails or is removed. The caller must watch the cluster's objects itself. */
   readonly onChange: () => void
   readonly clock?: Clock
   readonly wallNow?: () => number

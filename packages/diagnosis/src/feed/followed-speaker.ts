@@ -37,18 +37,18 @@ export class FollowedSpeaker {
   isForbidden = false
   heardAt: number | undefined
   readonly #port: SpeakerPort
-  readonly #following: FollowerDeps
+  readonly #deps: FollowerDeps
   #request = new AbortController()
   #cancelTimer = (): void => {}
   #isClosed = false
   #forbiddenCount = 0
-  /** The last answer to `/state`, as long as the speaker is polled. */
+  /** The last answer to `/state`. It is set only for an old speaker without the stream, which is then polled. */
   #lastPolledState: string | undefined
 
-  constructor(port: SpeakerPort, following: FollowerDeps, startInMs: number) {
+  constructor(port: SpeakerPort, deps: FollowerDeps, startInMs: number) {
     this.from = port.from
     this.#port = port
-    this.#following = following
+    this.#deps = deps
     this.#setTimer(startInMs, this.#connect)
   }
 
@@ -60,14 +60,15 @@ export class FollowedSpeaker {
 
   #setTimer(ms: number, run: () => void): void {
     this.#cancelTimer()
-    if (!this.#isClosed) this.#cancelTimer = this.#following.clock.after(ms, run)
+    if (!this.#isClosed) this.#cancelTimer = this.#deps.clock.after(ms, run)
   }
 
-  #restartSilenceTimer = (): void => this.#setTimer(SILENT_AFTER_MS, () => this.#request.abort())
+  #restartIdleTimeout = (): void => this.#setTimer(SILENT_AFTER_MS, () => this.#request.abort())
 
+  /** Follows the stream until it fails, or polls an old speaker once. Then it schedules the next request. */
   #connect = async (): Promise<void> => {
     this.#request = new AbortController()
-    this.#restartSilenceTimer()
+    this.#restartIdleTimeout()
     try {
       if (this.#lastPolledState === undefined) await this.#readStream()
       await this.#pollState()
@@ -77,7 +78,7 @@ export class FollowedSpeaker {
     }
     this.#request.abort()
     this.#forbiddenCount = this.isForbidden ? this.#forbiddenCount + 1 : 0
-    this.#setTimer(Math.min(LONGEST_PAUSE_MS, this.#following.pauseMs() * 2 ** this.#forbiddenCount), this.#connect)
+    this.#setTimer(Math.min(LONGEST_PAUSE_MS, this.#deps.pauseMs() * 2 ** this.#forbiddenCount), this.#connect)
   }
 
   async #open(path: string): Promise<{ readonly status: number; readonly body: AsyncIterable<Buffer> }> {
@@ -89,12 +90,13 @@ export class FollowedSpeaker {
 
   /** Reads `/owners` until it fails or ends, and then throws. It returns only if the speaker is too old to have that stream. */
   async #readStream(): Promise<void> {
+    // A speaker without a pod is the local one. No other can be reached then, so it is asked about the IPs of all nodes.
     const { status, body } = await this.#open(this.#port.pod === undefined ? '/owners?all' : '/owners')
     if (status === 404) return
     if (status !== 200) throw new Error(status === 503 ? 'too many clients follow it' : `it answers with HTTP ${status}`)
     const applyLine = this.#beginTestimony()
     for await (const json of readJsonLines(body)) {
-      this.#restartSilenceTimer()
+      this.#restartIdleTimeout()
       applyLine(stateOrThrow(readOwnersLine(json)))
     }
     throw new Error('the connection has ended')
@@ -112,7 +114,7 @@ export class FollowedSpeaker {
 
   /** Starts an empty report, and returns the function that applies each line of a response to it. */
   #beginTestimony(): (line: OwnersLine) => void {
-    const { clock, wallNow, onMove } = this.#following
+    const { clock, wallNow, onMove } = this.#deps
     const addresses = new Map<string, AddressState>()
     let speaker: SpeakerSummary | undefined
     let skewMs: number | undefined
@@ -133,12 +135,13 @@ export class FollowedSpeaker {
       for (const address of line.dropped ?? []) addresses.delete(address)
       for (const move of line.moves ?? []) onMove(`${move.address} ${move.to} ${move.at}`, { ...move, at: toOurTime(move.at) })
       const hasChanges = (line.speaker ?? line.addresses ?? line.dropped ?? line.moves) !== undefined
+      // `more` says that the update continues in the next line.
       if (speaker !== undefined && line.more !== true) this.#noteHeard({ speaker, addresses }, hasChanges)
     }
   }
 
   #noteHeard(report: Omit<Testimony, 'heardAt'>, hasChanges: boolean): void {
-    const { wallNow, onChange, onPing } = this.#following
+    const { wallNow, onChange, onPing } = this.#deps
     const before = this.heardAt ?? 0
     this.heardAt = wallNow()
     this.testimony = { ...report, heardAt: this.heardAt }
@@ -152,7 +155,7 @@ export class FollowedSpeaker {
     this.failure = failure
     this.testimony = undefined
     this.#lastPolledState = undefined
-    this.#following.onChange()
+    this.#deps.onChange()
   }
 }
 

@@ -8,9 +8,7 @@ const MAX_ADDRESS_MOVES = 20_000
 const MAX_GROUPS = 200
 /** IPs that move for the same cause, each within this time of the one before, form one group. */
 const SAME_MOVE_MS = 2_000
-/**
- * For these reasons one node takes IPs from many, so moves are grouped by the new owner. Otherwise they are by the former one.
- */
+/** For these reasons one node takes IPs from many, so the moves are grouped by their new owner, and not by the former one. */
 const CAUSED_BY_TAKER: ReadonlySet<string> = new Set(['BetterCandidate', 'MemberJoined', 'Started', 'LinksBack'])
 
 export class MoveLog {
@@ -29,6 +27,7 @@ export class MoveLog {
     this.#noteDropped(oldest.at(-1)?.[1].at)
   }
 
+  /** Deletes the moves that have turned out to be none, such as the first placement of a new IP. */
   retract(isWrong: (move: AddressMove) => boolean): void {
     for (const [key, move] of this.#byKey) {
       if (!isWrong(move)) continue

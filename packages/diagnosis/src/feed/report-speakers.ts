@@ -1,4 +1,9 @@
-/** Merges the latest report ("testimony") of each followed speaker, and the cluster's objects, into one `SpeakersReport`. */
+/**
+ * Merges the latest report ("testimony") of each followed speaker, and the cluster's objects, into one `SpeakersReport`.
+ *
+ * A node is "missed" if most other speakers do not hear it. It is shown as lost, unless only its speaker restarts: then its pod
+ * is being replaced, or other nodes ("stand-ins") answer with its MAC.
+ */
 import { type AddressMove, type AddressState, believedHealth, findUnsteadyNodes, readConfig } from '@clarion/core'
 import type { ClusterConnection } from '../cluster/connection.ts'
 import { checkableConfig } from '../cluster/decide.ts'
@@ -61,6 +66,7 @@ export function reportSpeakers(
     nodes,
     unsteady: findUnsteadyNodes(testimonies.map(({ speaker }) => speaker.losses ?? [])),
     moves,
+    // The history is complete only from the latest of these times.
     movesSince: historyStarts.length === 0 ? null : ([...historyStarts, log.droppedUntil].sort().at(-1) ?? null),
     sessions: listLiveSessions(connection, nodes),
     silent: followed.flatMap(({ from, failure }) => (failure === undefined ? [] : { from, failure })),
@@ -85,6 +91,7 @@ function listNodes({ facts }: ClusterConnection, testimonies: readonly Testimony
   return [...new Set(names)].filter((name) => facts.nodes.size === 0 || facts.nodes.has(name)).sort()
 }
 
+/** Whether the report is stale: the other speakers have lost its node, and we have not heard that node since either. */
 function isSilentSinceLoss(testimony: Testimony, missed: MissedNodes): boolean {
   const since = missed.get(testimony.speaker.node) ?? null
   return since !== null && !isHeardAfter(testimony, since)

@@ -50,6 +50,7 @@ function findLayer2Entrance({ facts, speakers, connection, health }: Site, { key
   const announcement = announce(facts, key, rank)
   if ('why' in announcement) return undefined
   const eligible = announcement.candidates.filter((node) => speakers.has(node))
+  /** Returns the node that wins the election without `dead`, as a list of one or none. */
   const elect = (dead?: string) =>
     [expectedOwner(announcement, new Set(eligible.filter((node) => node !== dead)), health) ?? []].flat()
   const reported = statusesOf(key, connection.facts).filter((status) => answers(status) && eligible.includes(status.node))
@@ -114,7 +115,8 @@ const isInternal = ({ peerASN, myASN, localASN }: BgpPeerView): boolean =>
   peerASN === 'internal' || peerASN === (localASN ?? myASN)
 
 /**
- * The lowest cost wins: the longest prefix, and then the steps of RFC 4271 §9.1.2. Only internal peers get the local preference, and only
+ * Returns a route's costs, in the order in which they are compared: the prefix length, whether the node has lowered the route's
+ * preference, and then the steps of RFC 4271 §9.1.2. The lowest cost wins. Only internal peers get the local preference, and only
  * external ones the longer path. The highest number among several advertisements counts, as in the speaker.
  */
 function rateRoute({ offers: all }: Routed, peer: BgpPeerView): readonly number[] {

@@ -31,7 +31,7 @@ const ZONE_LABEL = 'topology.kubernetes.io/zone'
 const SET_LOCAL =
   'set externalTrafficPolicy: Local in the Service. Its pods then see the clients’ IPs, which any NetworkPolicy must admit'
 
-/** Without `node`, each Service gets the node whose loss is worst. The Services of other load balancers are left out. */
+/** Predicts each Service's outage if `node` dies, or else for its worst node. Services of other load balancers are left out. */
 export async function predictNodeFailures(
   connection: ClusterConnection,
   services: readonly ServiceView[],
@@ -112,6 +112,7 @@ export function predictLostPods(site: Site, service: ServiceView, serviceFix?: s
     const [node] = dead
     if (node === undefined || lost.length === 0) return undefined
     const losesAllPods = lost.length === ready.length
+    // With externalTrafficPolicy: Local, a living node sends nothing to pods on other nodes.
     if (!losesAllPods && (service.onlyLocalEndpoints || entryNodes.length === 0)) return undefined
     const share = losesAllPods ? 1 : entryNodes.reduce((sum, entryNode) => sum + failingShareAt(entryNode), 0) / entryNodes.length
     if (share === 0) return undefined
@@ -141,6 +142,7 @@ function predictApiServerLoss(share: number, stopsKubernetes: boolean): Outage {
   }
 }
 
+/** Predicts the outage for an EndpointSlice that a person or another controller (`manager`) writes. */
 function predictUnmanagedEndpointLoss(
   { manager }: Endpoint,
   losesAllPods: boolean,

@@ -132,6 +132,9 @@ export function findUnshared(
   return byService
 }
 
+/**
+ * Words the refusal to share an IP, if it has another cause than the sharing key: a port, a limit, the policy or the selector.
+ */
 function describeUnshared(ip: Ip, refusal: Refusal | undefined): readonly Unshared[] {
   const failsDespiteKey =
     refusal?.why === 'PortInUse' || refusal?.why === 'TooManySharers' || (refusal?.why === 'SharingDiffers' && refusal.differs)

@@ -38,6 +38,7 @@ export function bgpPart(
   const { facts, unread } = connection
   const sessions = facts.sessions && believedSessions(facts.sessions, facts.speakers)
   const pool = config && poolOfAll(service, config.pools)
+  // `coverage` would stop at a matching L2Advertisement. Without them, 'OnlyBGP' means that a BGPAdvertisement matches.
   const covered = config && pool && coverage(service, pool.name, { ...config, l2Advertisements: [] })
   const lacksObjects = sessions === undefined || unread.has('Node') || unread.has('EndpointSlice')
   if (config === undefined || covered?.by !== 'OnlyBGP' || lacksObjects) return readCondition(service)

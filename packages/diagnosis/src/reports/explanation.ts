@@ -19,7 +19,7 @@ export interface Explanation {
   readonly pool: string | null
   /** The ports as kubectl writes them: `80/TCP`. */
   readonly ports: readonly string[]
-  /** It is null if EndpointSlices may not be listed. */
+  /** The ready pods, or null if EndpointSlices cannot be listed. */
   readonly readyPods: ReadyPods | null
   readonly claims: readonly { readonly address: string; readonly pool: string; readonly phase: string }[]
   /** The Service's former IPs that are kept for it during their cool-down. */
@@ -27,7 +27,7 @@ export interface Explanation {
   readonly decision: DecisionPart
   /** The announcement in layer 2. */
   readonly announcement: AnnouncementPart
-  /** It is left out if no BGPAdvertisement covers the Service. */
+  /** The announcement by BGP. It is left out if no BGPAdvertisement is known to cover the Service. */
   readonly bgp?: BgpPart | undefined
   /** The node whose death would be worst. It is left out for a folder, and for a Service that is not announced. */
   readonly nodeFailure?: NodeFailure | undefined
@@ -38,7 +38,7 @@ export interface Explanation {
 }
 
 export interface ReadyPods {
-  /** It is null if the pods cannot be counted: dual stack lists each pod twice, and some endpoints are on no node. */
+  /** The number of pods, or null if it is unknown: dual stack lists each pod twice, and some endpoints are on no node. */
   readonly count: number | null
   readonly nodes: readonly string[]
 }

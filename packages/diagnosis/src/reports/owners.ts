@@ -121,6 +121,7 @@ function ownersOf(
   const fromStatuses = trustedStatuses.flatMap(({ node, interfaces, lastMove }): readonly OwnerReport[] => {
     const [because = null, member = null] = lastMove?.split(' ') ?? []
     const standsInFor = because === 'StandsIn' ? member : null
+    // A status without `interfaces` only says why its node does not answer.
     return interfaces === undefined
       ? []
       : [{ address, service: key, node, interfaces, since: null, because, member, standsInFor, from: 'status' }]
@@ -132,9 +133,11 @@ function ownersOf(
 /** Builds the row of an IP without a layer 2 owner. It is either sent to routers by BGP, or not announced. */
 function reportUnowned(address: string, service: ServiceView, { facts }: ClusterConnection): OwnerReport {
   const unowned = { address, service: service.key, node: null, interfaces: [], since: null, member: null, standsInFor: null }
+  // BGP may send only one IP of a dual-stack Service. The Service's condition then names the other one.
   const unsent = unservedInCondition(service).find(({ ip, why }) => ip === address && why !== 'NoEndpoints')
   if (unsent !== undefined) return { ...unowned, because: unsent.why, from: 'nobody' }
   const peers = peersInCondition(service)
+  // A status with `unanswered` shows that layer 2 should announce the IP too, and fails.
   const isOnlyRouted = peers !== undefined && !statusesOf(service.key, facts).some(({ unanswered }) => unanswered !== undefined)
   if (isOnlyRouted) return { ...unowned, because: `sent by BGP to ${peers}`, from: 'bgp' }
   return { ...unowned, because: whyUnannouncedInCondition(service), from: 'nobody' }

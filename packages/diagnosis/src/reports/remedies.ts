@@ -1,6 +1,7 @@
 /**
- * The remedy of each refusal: one sentence in the imperative, for people who may change the Service or the pools. A refusal without one
- * does not compile, and test/plan/remedies.test.ts follows the sentences.
+ * Tells a user how to fix each reason for which the controller refuses a Service an IP. In the texts, "it" is usually the
+ * Service. core/src/addresses/decision.ts defines the refusals, and a new one does not compile until it has a remedy here.
+ * test/plan/remedies.test.ts carries out remedies against the real controller, so check it when you change the advice.
  */
 
 import type { PoolAnswer, Refusal } from '@clarion/core'
@@ -49,6 +50,7 @@ const REFUSAL_REMEDIES: Remedies = {
   NotInOnePool: ({ pools }) => `request addresses of one pool: these are of ${pools.join(' and ')}`,
   AddressTaken: ({ by }) =>
     by === undefined ? 'request another address' : `request another address, or give it and ${by} ${TO_SHARE}`,
+  // The differing field is externalTrafficPolicy or the selector. Without one, the Services lack a common sharing key.
   SharingDiffers: ({ by: [holder = 'its holders'], differs }) =>
     differs === undefined
       ? `request another address, or give it and ${holder} ${TO_SHARE}, without changing a key that ${holder} has`
@@ -89,6 +91,7 @@ const REFUSAL_REMEDIES: Remedies = {
     `list more ${ADDRESSES[wanted]} of a pool in spec.addresses of AddressReservation ${reservation} (in place of spec.fromPool), or release one of its addresses`,
   RequestContradicts: ({ reservation, asked }) =>
     `remove the request for ${asked}, or the annotation clarion.dev/reservation: ${reservation}`,
+  // After a restore from a backup, an IP that is kept for a Service that does not exist yet can fill the quota.
   QuotaExceeded: ({ quota, awaited }) =>
     awaited === undefined
       ? `release an address that counts against AddressQuota ${quota}, or raise the quota`
@@ -96,6 +99,7 @@ const REFUSAL_REMEDIES: Remedies = {
   NetBoxAwaited: ({ pool }, namespace) =>
     `let a sync by \`clarion netbox\` succeed. If no other cluster uses the range, go on without NetBox: kubectl -n ${namespace} annotate ipaddresspool ${pool} clarion.dev/netbox-spare-`,
   PoolChanged: ({ from }) => `nothing to do if it should move. To keep its address, let it request pool ${from}`,
+  // Without requested IPs, the Service has requested a reservation that lacks its present IP.
   RequestChanged: ({ asked }) =>
     asked.length === 0
       ? 'nothing to do if it should move. Otherwise list its address in the reservation, or remove its annotation clarion.dev/reservation'
@@ -109,6 +113,7 @@ const REFUSAL_REMEDIES: Remedies = {
   OtherAllocatorActive: () => 'stop the other controller, MetalLB’s or another of this class',
 }
 
+/** The fixes for the list in `clarion explain` that says why each pool cannot serve a Service. */
 const POOL_REMEDIES: { readonly [W in PoolAnswer['says']]: (pool: string) => string } = {
   HasRoom: () => '',
   NotAutoAssign: (pool) => `request it: metallb.io/address-pool: ${pool}`,
@@ -125,6 +130,7 @@ const POOL_REMEDIES: { readonly [W in PoolAnswer['says']]: (pool: string) => str
 
 /** Returns the fix for a refusal. `namespace` is Clarion's namespace. */
 export function remedyFor(refusal: Refusal, namespace: string): string {
+  // The compiler cannot see that `refusal.why` selects the function for this very type of refusal.
   const remedy: (refusal: never, namespace: string) => string = REFUSAL_REMEDIES[refusal.why]
   return remedy(refusal as never, namespace)
 }

@@ -29,13 +29,13 @@ export function findHeldRelease({ connection, allocation: { isBlind, releaseHold
 
 /** Finds the objects that fail validation, or cannot be parsed. */
 export function findConfigurationFaults({ connection: { facts, unread }, allocation }: Evidence): readonly Finding[] {
-  const refused = allocation.isBlind ? [] : [...allocation.faults, ...allocation.bgpFaults]
-  const unchecked = whyUnchecked(unread, facts.config)
+  const invalidObjects = allocation.isBlind ? [] : [...allocation.faults, ...allocation.bgpFaults]
+  const whyBgpUnchecked = whyUnchecked(unread, facts.config)
   const remedy = 'correct the field that the message names'
   return [
-    ...refused.map((fault) => describeFault('refused', fault)),
+    ...invalidObjects.map((fault) => describeFault('refused', fault)),
     ...facts.faults.map(({ where, message }) => ({ ...problem(message, remedy), name: where, state: 'unreadable' })),
-    ...(unchecked === null ? [] : [skipped(unchecked)]),
+    ...(whyBgpUnchecked === null ? [] : [skipped(whyBgpUnchecked)]),
   ]
 }
 

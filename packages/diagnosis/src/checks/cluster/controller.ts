@@ -58,6 +58,7 @@ function describeNoLeader({ connection, controllers: reading, deadNodes }: Evide
   const { lease, namespace, installation } = connection
   const controllers = ifRead(reading)
   const symptom = `no controller ${lease === 'absent' ? 'has led here yet' : 'leads'}, so new Services get no address`
+  // `missing` is undefined if the pod did not answer /readyz.
   const isOnDeadNode = ({ node, missing }: ControllerState) => missing === undefined && deadNodes.has(node)
   // One pod is chosen to explain the symptom. A replacement that cannot start is more urgent than the pod on a dead node.
   const suspect =
@@ -102,7 +103,7 @@ const WEBHOOK_CONFIG_REMEDY =
 const WEBHOOK_NETWORK_REMEDY =
   'let the API server reach the controller’s pod on TCP 9443: check firewalls, NetworkPolicies, the pod network, and NO_PROXY of the API server'
 
-/** Evaluates the API server's answer to the dry run of `probeWebhook`. */
+/** Evaluates the dry run in which `probeWebhook` creates an L2Advertisement, to make the API server call the webhook. */
 export function checkWebhook({ webhook }: Evidence): readonly Finding[] {
   if (isUnread(webhook)) return []
   const { answer } = webhook

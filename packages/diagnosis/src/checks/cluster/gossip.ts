@@ -1,4 +1,7 @@
-/** Checks whether the speakers hear each other, by gossip and by heartbeats. It relies on their answers to `/state`. */
+/**
+ * Checks whether the speakers hear each other, by gossip and by heartbeats. It relies on their answers to `/state`, in which
+ * `members` is null without gossip, and `heartbeatsFrom` is undefined without heartbeats.
+ */
 import { describeLosses, SLOW_REMEDIES, type SpeakerState, UNSTEADY_REMEDY } from '@clarion/core'
 import { gossipPorts } from '../../cluster/gossip-ports.ts'
 import { nameSome } from '../../cluster/speaker-answers.ts'
@@ -48,9 +51,13 @@ export const findUnsteady = ({ speakers }: Evidence): readonly Finding[] =>
     state: 'lost again and again',
   }))
 
-/** A younger speaker is not blamed for hearing nobody: it may wait for the gossip key, and then needs a second to report. */
+/**
+ * A speaker that started less than this long ago is not blamed for hearing no heartbeats. It may wait for the gossip key, and
+ * then needs a second to report.
+ */
 const HEARS_WITHIN_MS = 30_000
 
+/** Lists the working speakers that send heartbeats, without those on nodes that no L2Advertisement selects. */
 const listHeartbeatSenders = (evidence: Evidence): readonly SpeakerState[] =>
   listFitSpeakers(evidence).filter(({ node, heartbeatsFrom }) => heartbeatsFrom !== undefined && !isOnlyRouted(evidence, node))
 

@@ -15,6 +15,7 @@ export function findLostPods(evidence: Evidence): readonly Finding[] {
   const { connection, allocation, speakers, deadNodes, backends } = evidence
   if (deadNodes.size === 0) return []
   const config = allocation.config ?? { pools: [], l2Advertisements: [], bgp: undefined }
+  // The dead nodes are modelled as still alive, so that the prediction can simulate their death.
   const site = describeSite(connection, config, ifRead(backends) ?? assumeBackends(connection.facts), deadNodes)
   const livingNodes = [...connection.facts.nodes.keys()].filter((node) => !deadNodes.has(node))
   const owners = Map.groupBy(speakers.owners, ({ service }) => service)

@@ -1,4 +1,8 @@
-/** Finds the symptoms: the Services that clients cannot reach, each with its reason. */
+/**
+ * Finds the Services that clients cannot reach, each with its reason. `evidence.services` groups them by state: `waiting` ones
+ * have no IP, and `idle` ones no ready pod. `allocation` has the result of the controller's rules. If it `isBlind`, a kind that
+ * these rules need could not be listed, so the result is unreliable.
+ */
 
 import { isOurs, readUnanswered, type ServiceView, unansweredBecause } from '@clarion/core'
 import { cidrContains, type Ip } from '@clarion/inet'
@@ -79,6 +83,7 @@ function evaluateIdle({ connection, allocation, services, workloads }: Evidence)
   return services.idle.map((service) => {
     const workload: Workload | undefined = workloads.has(service.key) ? workloads.get(service.key) : { is: 'unreadable' }
     const reason = describeUnannounced(NO_ENDPOINTS, service, { connection, config: allocation.config, workload })
+    // A Service without a selector has no workload, which is as bad as a missing one.
     return { level: levels[workload?.is ?? 'missing'], name: service.key, is: 'service', state: 'no ready pod', ...reason }
   })
 }

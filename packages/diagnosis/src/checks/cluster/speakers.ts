@@ -61,6 +61,7 @@ function evaluateMachine(
 
 const hasLostAllLinks = (links: NodeReport['links']): boolean =>
   listLinksWithoutCarrier(links).length > 0 && !links.some(({ carrier }) => carrier)
+/** Whether all links are down, or one that `isNeeded`: it is the node's only way into the subnet of an announced IP. */
 const lacksNeededLink = (links: NodeReport['links']): boolean => hasLostAllLinks(links) || links.some(({ isNeeded }) => isNeeded)
 
 const listLinksWithoutCarrier = (links: NodeReport['links']): readonly string[] =>
@@ -105,6 +106,7 @@ function evaluateSpeaker(
 const nodeAt = (address: string, { facts }: Evidence['connection']): string =>
   facts.speakers.values().find(({ ip }) => ip === address)?.node ?? address
 
+/** Finds the speakers whose gossip key differs from that of the others. */
 function findOtherKeys({ speakers, connection }: Evidence): readonly NodeFault[] {
   const separatedPairs = speakers.nodes.flatMap(({ name, missing }) =>
     missing

@@ -9,7 +9,10 @@ import { listOwnLinks, type Machine, ON_A_NODE } from '../../evidence/machine.ts
 import { describeConflict } from '../../reports/address-faults.ts'
 import { type Finding, isProblem, note, ok, problem, skipped } from '../finding.ts'
 
-/** Checks that only one machine answers for each IP. Two nodes may answer on two LANs, so each link is evaluated alone. */
+/**
+ * Checks that only one machine answers for each IP. Two nodes may answer on two LANs, so each link is evaluated alone. `here` is
+ * this machine's speaker, and `far` has the IPs that were not probed because they are outside this machine's subnets.
+ */
 export function checkArp(
   { arp, here, far }: Pick<Machine, 'arp' | 'here' | 'far'>,
   cluster: ClusterEvidence,

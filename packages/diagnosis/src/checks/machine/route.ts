@@ -6,7 +6,10 @@ import type { Machine } from '../../evidence/machine.ts'
 import { type Finding, ok, problem, skipped } from '../finding.ts'
 import { excuseOutsideCluster } from './kernel.ts'
 
-/** Checks that this machine has a route to each IP. Off the nodes, a lack is a problem only if the user has named the IPs. */
+/**
+ * Checks that this machine has a route to each IP. On a machine that is no node, a missing route is a problem only if the user
+ * has named the IPs.
+ */
 export function checkRoutes(machine: Machine): readonly Finding[] {
   const { byRoute, subnets, unaskedByRoute, isNamed } = machine
   const findings = routeFindings(byRoute, subnets, unaskedByRoute)

@@ -32,6 +32,7 @@ export function checkNeighbours(evidence: Evidence): readonly Finding[] {
   if (isUnread(neighbours)) return [skipped(`K3s, kube-router and Cilium are not checked: ${neighbours.failure}`)]
   const { daemonSets, cilium } = neighbours
   const router = listKubeRouters(daemonSets).find((daemonSet) => isOn(daemonSet, 'run-service-proxy'))
+  // If Cilium's settings could not be read, `cilium` is the error message.
   const config = typeof cilium === 'string' ? undefined : cilium?.config
   const hasKubeProxy = daemonSets.some(({ metadata }) => metadata.name === 'kube-proxy')
   const speaker = findSpeakerDaemonSet(cluster, daemonSets)?.spec.template.spec.containers[0]

@@ -40,7 +40,7 @@ export function sharedRouterFindings(
   })
 }
 
-/** The peers that speakers dial from the node's own address, as the CNI does. */
+/** Lists the routers that speakers dial from the node's own address, as the CNI does, each with the name of its BGPPeer. */
 function listPeersFromNodeAddress(connection: ClusterConnection) {
   const { config, nodes } = connection.facts
   const sessions = listSessions(connection)
@@ -50,6 +50,7 @@ function listPeersFromNodeAddress(connection: ClusterConnection) {
     const source = parseIp(spec.sourceAddress ?? '')
     const hasOwnSource = source !== undefined && !networks.some((network) => cidrContains(network, source))
     if (hasOwnSource || dormant.some(({ peer }) => peer === name)) return []
+    // A BGPPeer can stand for each node's default gateway. The sessions then report the routers' addresses.
     const gateways = new Set(sessions.flatMap(({ peer, gateways = [] }) => (peer === name ? gateways : [])))
     const routers = (gateways.size > 0 ? [...gateways] : [spec.peerAddress ?? '']).flatMap((text) => parseIp(text) ?? [])
     return routers.map((router) => ({ name, router }))
