@@ -1,4 +1,7 @@
-/** Converts the arguments of JavaScript calls. On failure, each function returns false or NULL, with an exception pending. */
+/**
+ * Converts the arguments of JavaScript calls. For a wrong argument or a closed socket, a function throws a JavaScript exception,
+ * and returns false or NULL. If Node-API cannot describe the call at all, unwrap_socket returns NULL without throwing.
+ */
 #include "link.h"
 
 #include <errno.h>

@@ -19,7 +19,7 @@
 #define TARGET_MEMORY_BYTES (512 * 1024)
 #define FIRST_SLOTS 4    /* The first batch is small, because usually one message waits, and preparing a slot takes time. */
 #define MAX_ROUNDS 16    /* After this many batches, the loop's other handles get their turn. */
-#define MAX_WAITING 4096 /* The queue of a socket has no room for more messages. */
+#define MAX_WAITING 4096 /* An upper bound for the messages in a socket's receive queue. */
 
 static uint64_t nanoseconds(clockid_t clock) {
   struct timespec t;
@@ -117,6 +117,10 @@ static bool memory_is_ours(struct socket *s) {
          napi_is_detached_arraybuffer(s->env, memory, &detached) == napi_ok && !detached;
 }
 
+/**
+ * Passes batches to JavaScript until the socket is empty, or for `max_rounds`. `from_loop` is true if the event loop calls, and
+ * false if JavaScript does. Returns false if the callback has failed.
+ */
 static bool read_until_empty(struct socket *s, bool from_loop, size_t max_rounds) {
   size_t unmatched = 0;
   int n = 0;

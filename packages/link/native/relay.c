@@ -1,6 +1,6 @@
 /*
- * Moves a netlink socket to a thread of its own. The kernel handles a request inside send, and makes the next part of a list inside recv.
- * Both wait for the RTNL lock, even with MSG_DONTWAIT. The Socket gets one end of a socket pair, which never waits:
+ * Moves a netlink socket to a thread of its own. The kernel handles a request inside send, and makes the next part of a dump
+ * inside recv. Both wait for the RTNL lock, even with MSG_DONTWAIT. The Socket gets one end of a socket pair, which never waits:
  *
  *     Socket ── pair ── thread ── netlink ── kernel
  *
@@ -56,7 +56,7 @@ static void *relay_until_closed(void *data) {
     struct pollfd ends[] = {{.fd = r->pair, .events = POLLIN}, {.fd = r->netlink, .events = POLLIN}};
     if (poll(ends, 2, -1) < 0) usleep(RETRY_MICROS);
     else if (ends[0].revents & POLLHUP) break;
-    else if (ends[1].revents != 0) relay_message(r); /* The kernel refuses the next list until the last one has been read. */
+    else if (ends[1].revents != 0) relay_message(r); /* Reading comes first: the kernel refuses a dump while one is unread. */
     else relay_request(r);
   }
   close(r->netlink);

@@ -1,4 +1,4 @@
-/** One BFD session with its timer and its counts. */
+/** Runs one BFD session: it connects the state machine of rules/session.ts to a socket and a timer, and counts its packets. */
 import type { Ip } from '@clarion/inet'
 import type { Clock } from '@clarion/link'
 import { type Profile, Session } from '../rules/session.ts'
@@ -40,7 +40,7 @@ export interface NeighborPorts {
 export class Neighbor {
   /** The peer has sent a packet for an unknown discriminator, so it had a session with an earlier process on this node. */
   hasHeardOldSession = false
-  readonly #ports: NeighborPorts
+  readonly #deps: NeighborPorts
   readonly #socket: UdpSocket
   readonly #drain: () => void
   readonly #session: Session
@@ -49,12 +49,12 @@ export class Neighbor {
   #cancelTimer = () => {}
 
   /** `drain` delivers the packets that wait in the kernel. */
-  constructor(wanted: WantedSession, socket: UdpSocket, drain: () => void, ports: NeighborPorts) {
+  constructor(wanted: WantedSession, socket: UdpSocket, drain: () => void, deps: NeighborPorts) {
     this.#wanted = wanted
     this.#socket = socket
     this.#drain = drain
-    this.#ports = ports
-    this.#session = new Session(wanted.profile, ports.random)
+    this.#deps = deps
+    this.#session = new Session(wanted.profile, deps.random)
     this.#session.multihop = wanted.multihop
     this.#advance()
   }
@@ -79,12 +79,13 @@ export class Neighbor {
 
   receive(packet: Control, multihop: boolean): void {
     const { state } = this.#session
-    if (multihop !== this.#session.multihop && state !== 'Down') return void this.#ports.onDrop('bfd-on-other-port')
+    if (multihop !== this.#session.multihop && state !== 'Down') return void this.#deps.onDrop('bfd-on-other-port')
     this.#session.multihop = multihop
     this.#counts.packetsReceived++
     this.#advance(packet)
   }
 
+  /** Closes the session. A peer that is heard first gets AdminDown, so that it does not take the end for a failure. */
   shutDown(): void {
     const isHeard = this.#session.remoteState !== undefined
     for (let i = 0; isHeard && i < ADMIN_DOWN_PACKETS; i++) this.#send(this.#session.shutDown())
@@ -98,7 +99,7 @@ export class Neighbor {
 
   /** Runs the state machine, sends the packets that are due, and reports a change of state. */
   #advance(received?: Control): void {
-    const now = this.#ports.clock.now()
+    const now = this.#deps.clock.now()
     const before = this.#session.state
     this.#send(received && this.#session.receive(received, now))
     this.#send(this.#session.tick(now))
@@ -107,16 +108,16 @@ export class Neighbor {
     if (state === before) return
     if (state === 'Up') {
       this.#counts.upEvents++
-      this.#ports.onUp?.(this.#wanted)
+      this.#deps.onUp?.(this.#wanted)
     }
     if (before === 'Up') this.#counts.downEvents++
     if (before === 'Up' && remoteState !== 'AdminDown')
-      this.#ports.onFailure(this.#wanted, remoteState === undefined ? 'BfdTimeExpired' : 'BfdDownAtPeer')
-    this.#ports.onChange()
+      this.#deps.onFailure(this.#wanted, remoteState === undefined ? 'BfdTimeExpired' : 'BfdDownAtPeer')
+    this.#deps.onChange()
   }
 
   #schedule(): void {
-    const { clock } = this.#ports
+    const { clock } = this.#deps
     const { dueAt } = this.#session
     this.#cancelTimer()
     if (dueAt === Number.POSITIVE_INFINITY) return
@@ -132,6 +133,6 @@ export class Neighbor {
     if (packet === undefined) return
     const port = this.#session.multihop ? MULTIHOP_PORT : SINGLE_HOP_PORT
     if (this.#socket.send(encodeControl(packet), this.#wanted.remote, port)) this.#counts.packetsSent++
-    else this.#ports.onDrop('bfd-not-sent')
+    else this.#deps.onDrop('bfd-not-sent')
   }
 }

@@ -1,6 +1,6 @@
 /**
- * All BFD sessions of a node. The caller says which are wanted. BFD's ports are bound only on the local addresses of those, and a session
- * sends nothing while another daemon has the ports, because its packets would disturb that daemon's session.
+ * Runs the BFD sessions of a node. It binds BFD's UDP ports only on the local addresses that wanted sessions use. If another
+ * daemon has these ports, the session does not start, because its packets would disturb that daemon's session.
  */
 import { type Ip, isDrop } from '@clarion/inet'
 import { HIGHEST_TTL } from '@clarion/link'
@@ -9,7 +9,7 @@ import { decodeControl } from '../wire/control.ts'
 import { type Ends, MULTIHOP_PORT, Neighbor, type NeighborPorts, SINGLE_HOP_PORT, type WantedSession } from './neighbor.ts'
 import type { LocalEnd, OpenUdp, UdpSocket } from './udp.ts'
 
-const BIND_AGAIN_MS = 1_000
+const BIND_RETRY_MS = 1_000
 const [FIRST_SOURCE_PORT, SOURCE_PORTS] = [49_152, 16_384] // RFC 5881 §4
 const NOT_RUNNING = {
   state: 'Down',
@@ -32,14 +32,14 @@ const localKey = ({ local, device = '', deviceIndex = 0 }: LocalEnd) => `${local
 export const sessionKey = (ends: Ends): string => `${localKey(ends)} ${ends.remote}`
 
 export class BfdSessions {
-  readonly #ports: BfdPorts
+  readonly #deps: BfdPorts
   readonly #listeners = new Map<string, Listeners>()
   readonly #neighbors = new Map<string, Neighbor>()
   #wanted: ReadonlyMap<string, WantedSession> = new Map()
   #cancelRetry = () => {}
 
-  constructor(ports: BfdPorts) {
-    this.#ports = ports
+  constructor(deps: BfdPorts) {
+    this.#deps = deps
   }
 
   /**
@@ -58,7 +58,7 @@ export class BfdSessions {
     this.#updateListeners()
     this.#cancelRetry()
     if (this.#neighbors.size < this.#wanted.size)
-      this.#cancelRetry = this.#ports.clock.after(BIND_AGAIN_MS, () => this.setWanted(sessions))
+      this.#cancelRetry = this.#deps.clock.after(BIND_RETRY_MS, () => this.setWanted(sessions))
   }
 
   statusOf(ends: Ends | undefined): BfdStatus {
@@ -70,21 +70,23 @@ export class BfdSessions {
     return this.#neighbors.get(sessionKey(ends))?.hasHeardOldSession ?? false
   }
 
-  /** Ends all sessions without an AdminDown, after which FRR would drop the routes that it keeps for a graceful restart. */
+  /** Ends all sessions silently. An AdminDown would make FRR drop the routes that it keeps for a graceful restart. */
   close(): void {
     for (const neighbor of this.#neighbors.values()) neighbor.close()
     this.#neighbors.clear()
     this.setWanted([])
   }
 
+  /** Updates or starts the session. If a port cannot be bound, it starts nothing, and `setWanted` retries. */
   #runSession(session: WantedSession): void {
     const running = this.#neighbors.get(sessionKey(session))
     if (running !== undefined) return void running.configure(session)
     const listeners = this.#listeners.get(localKey(session)) ?? this.#listen(session)
     if (listeners === undefined) return
-    const sender = this.#bind(session, FIRST_SOURCE_PORT + Math.floor(this.#ports.random() * SOURCE_PORTS), () => {})
+    // Each session sends from a random port of its own, on which it expects no packets.
+    const sender = this.#bind(session, FIRST_SOURCE_PORT + Math.floor(this.#deps.random() * SOURCE_PORTS), () => {})
     const drain = () => listeners.forEach((listener) => void listener.drain())
-    if (sender !== undefined) this.#neighbors.set(sessionKey(session), new Neighbor(session, sender, drain, this.#ports))
+    if (sender !== undefined) this.#neighbors.set(sessionKey(session), new Neighbor(session, sender, drain, this.#deps))
   }
 
   #listen({ local, device, deviceIndex }: LocalEnd): Listeners | undefined {
@@ -116,19 +118,19 @@ export class BfdSessions {
 
   #bind(end: LocalEnd, port: number, onPacket: (bytes: Uint8Array, from: Ip) => void): UdpSocket | undefined {
     try {
-      return this.#ports.openUdp(end, port, onPacket)
+      return this.#deps.openUdp(end, port, onPacket)
     } catch {
       return undefined // `statusOf` shows it, and `setWanted` tries again.
     }
   }
 
   /**
-   * Passes a packet to its session. The discriminator selects that (RFC 5880 §6.8.6), and the addresses only while it is 0: a
-   * router that peers on its second address may send from its first.
+   * Passes a packet to the session with its Your Discriminator (RFC 5880 §6.8.6). The addresses select the session only while
+   * that field is 0, because a router that peers on its second address may send from its first.
    */
   #receive(bytes: Uint8Array, ends: Ends, port: number): void {
     const packet = decodeControl(bytes)
-    if (isDrop(packet)) return void this.#ports.onDrop(packet.drop)
+    if (isDrop(packet)) return void this.#deps.onDrop(packet.drop)
     const { yourDiscriminator } = packet
     const byAddress = this.#neighbors.get(sessionKey(ends))
     const neighbor =
@@ -136,8 +138,8 @@ export class BfdSessions {
         ? byAddress
         : [...this.#neighbors.values()].find(({ discriminator }) => discriminator === yourDiscriminator)
     if (neighbor !== undefined) return void neighbor.receive(packet, port === MULTIHOP_PORT)
-    if (byAddress === undefined) return void this.#ports.onDrop('bfd-unknown-sender')
+    if (byAddress === undefined) return void this.#deps.onDrop('bfd-unknown-sender')
     byAddress.hasHeardOldSession = true
-    this.#ports.onDrop('bfd-unknown-discriminator')
+    this.#deps.onDrop('bfd-unknown-discriminator')
   }
 }

@@ -104,8 +104,8 @@ export class Session {
   }
 
   /**
-   * Gives the peer one more interval, once, if our timer fired late. If the whole machine stalled, its packets are still on their
-   * way.
+   * Extends the detection time by one interval, once, if our timer fired late. The whole machine may have stalled, so that the
+   * peer's packets have not reached the socket yet.
    */
   excusePause(lateMs: number, now: number): void {
     if (lateMs > this.#receiveIntervalMs()) this.#graceUntil ??= now + this.#receiveIntervalMs()
@@ -144,6 +144,7 @@ export class Session {
     return { txMs: this.#state === 'Up' ? txMs : Math.max(SLOW_MS, txMs), rxMs }
   }
 
+  /** Puts the wanted intervals into our packets. While Up, a change starts a poll sequence, and must wait for a running one. */
   #offerIntervals(): void {
     if (this.#state === 'Up' && this.#isPolling()) return
     this.#offered = this.#wantedIntervals()
@@ -165,6 +166,7 @@ export class Session {
   /** Returns when to send next (§6.8.7). It is recomputed each time, because a peer lowers its receive interval on its way Up. */
   #nextPacketAt(): number {
     const remote = this.#remote
+    // A passive session waits until it hears the peer. A peer stops our packets with an interval of 0, or with demand mode.
     if (remote === undefined ? this.#profile.passiveMode : remote.requiredMinRx === 0) return NOT_DUE
     if (remote?.demand && remote.state === 'Up' && this.#state === 'Up' && !this.#isPolling()) return NOT_DUE
     const ownMs = Math.min(this.#offered.txMs, this.#confirmed.txMs)

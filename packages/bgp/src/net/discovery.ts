@@ -1,6 +1,7 @@
 /**
- * Finds the router of an unnumbered peer by its IPv6 router advertisements. It also sends advertisements itself, because FRR
- * resets connections from nodes that it has not heard.
+ * Finds the router of an unnumbered peer, which is a BGPPeer that names an interface and no address. The router reveals its
+ * link-local address in its IPv6 router advertisements. The speaker sends advertisements too, because FRR resets connections from
+ * nodes that it has not heard.
  */
 import { type Ip, ipToInt } from '@clarion/inet'
 import type { Clock, Link } from '@clarion/link'
@@ -12,7 +13,7 @@ import type { DiscoveryPort, Transport } from './transport.ts'
 const ALL_NODES = 'ff02::1' as Ip
 const ALL_ROUTERS = 'ff02::2' as Ip
 
-interface DiscoveryPorts {
+interface DiscoveryDeps {
   readonly clock: Clock
   readonly transport: Transport
   isEstablished(): boolean
@@ -23,23 +24,24 @@ interface DiscoveryPorts {
 interface HeardRouter {
   readonly router: Ip
   readonly at: number
-  /** The advertisement looks like that of a speaker of 0.3. See `isAllZeros`. */
+  /** The sender may be another speaker: those of release 0.3 do not mark their advertisements, and leave all fields 0. */
   readonly mayBeSpeaker: boolean
 }
 
+/** A sender that is surely a router wins over one that may be a speaker. Among equals, the lower address wins. */
 const isPreferredTo = (a: HeardRouter, b: HeardRouter): boolean =>
   a.mayBeSpeaker === b.mayBeSpeaker ? ipToInt(a.router) < ipToInt(b.router) : b.mayBeSpeaker
 
 export class Discovery {
   readonly link: Link
-  readonly #ports: DiscoveryPorts
-  #port: DiscoveryPort | undefined
+  readonly #deps: DiscoveryDeps
+  #socket: DiscoveryPort | undefined
   #chosen: HeardRouter | undefined
   #cancelTimer = () => {}
 
-  constructor(link: Link, ports: DiscoveryPorts) {
+  constructor(link: Link, deps: DiscoveryDeps) {
     this.link = link
-    this.#ports = ports
+    this.#deps = deps
     this.#advertise()
   }
 
@@ -49,26 +51,25 @@ export class Discovery {
 
   close(): void {
     this.#cancelTimer()
-    this.#port?.close()
+    this.#socket?.close()
   }
 
+  /** Sends an advertisement periodically. While the session is down, it also solicits one from the router. */
   #advertise(): void {
-    const { clock, transport, isEstablished, onDrop } = this.#ports
+    const { clock, transport, isEstablished, onDrop } = this.#deps
     this.#cancelTimer = clock.after(ADVERTISE_EVERY_MS, () => this.#advertise())
     try {
-      this.#port ??= transport.openDiscovery(this.link.name, (bytes, from) => this.#receive(bytes, from))
-      this.#port.send(encodeAdvertisement(this.link.mac), ALL_NODES)
-      if (!isEstablished()) this.#port.send(encodeSolicitation(), ALL_ROUTERS)
+      this.#socket ??= transport.openDiscovery(this.link.name, (bytes, from) => this.#receive(bytes, from))
+      this.#socket.send(encodeAdvertisement(this.link.mac), ALL_NODES)
+      if (!isEstablished()) this.#socket.send(encodeSolicitation(), ALL_ROUTERS)
     } catch {
       onDrop('ra-not-sent')
     }
   }
 
-  /**
-   * Chooses the router with the lowest address, until it misses three advertisements. One that may be an old speaker comes last.
-   */
+  /** Chooses the sender of an advertisement as the router, unless a preferred one was heard recently. */
   #receive(bytes: Uint8Array, router: Ip): void {
-    const { clock, onDrop, onNewRouter } = this.#ports
+    const { clock, onDrop, onNewRouter } = this.#deps
     const fault = isLinkLocal(router) ? checkAdvertisement(bytes)?.drop : 'ra-malformed'
     if (fault === 'ra-from-speaker') return
     const [before, heard] = [this.#chosen, { router, at: clock.now(), mayBeSpeaker: isAllZeros(bytes) }]

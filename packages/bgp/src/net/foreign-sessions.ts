@@ -8,8 +8,9 @@ import { decodeTcpLine, type TcpConnection } from '../wire/tcp-table.ts'
 import type { ForeignSession } from './transport.ts'
 
 const TABLES = { ipv4: '/proc/net/tcp', ipv6: '/proc/net/tcp6' }
-const LIST_TIMEOUT_MS = 2_000
+const DUMP_TIMEOUT_MS = 2_000
 
+/** Returns the connections with the target that other programs have. `ownPorts` lists the local TCP ports of our own. */
 export async function findForeignSessions(
   target: Target,
   ownPorts: () => readonly unknown[],
@@ -22,12 +23,13 @@ export async function findForeignSessions(
       const isOwn = [...portsBefore, ...ownPorts()].includes(localPort)
       if (isOwn || (target.source !== undefined && local !== target.source)) continue
       const bound = (await listSockets(family, localPort)).filter((socket) => socket.local === local && socket.remote === remote)
+      // If sock_diag does not show the connection, it still counts, with an unknown device.
       sessions.push(...(bound.length > 0 ? bound : [{ deviceIndex: undefined }]))
     }
   return sessions
 }
 
-/** The table of a busy node has megabytes, so it is read in pieces. A kernel without IPv6 has no tcp6. */
+/** Reads the connections with the target from /proc, line by line: a busy node has megabytes. Without IPv6 there is no tcp6. */
 async function readConnections(family: Family, { address, port }: Target): Promise<readonly TcpConnection[]> {
   const file = await open(TABLES[family]).catch((error) => (errnoOf(error) === 'ENOENT' ? undefined : Promise.reject(error)))
   const connections: TcpConnection[] = []
@@ -50,7 +52,7 @@ async function listSockets(family: Family, localPort: number): Promise<readonly 
     sockets.push(...connections)
     if (isLast) resolve(sockets)
   }
-  const timer = setTimeout(resolve, LIST_TIMEOUT_MS, [])
+  const timer = setTimeout(resolve, DUMP_TIMEOUT_MS, [])
   let netlink: Netlink | undefined
   try {
     netlink = openNetlink(0, { onDatagram, onError: () => resolve([]) }, NETLINK_SOCK_DIAG)

@@ -50,6 +50,7 @@ export class Session {
   readonly #ports: SessionPorts
   readonly #connection: Connection
   readonly #reader = new MessageReader()
+  /** The function that cancels each running timer. */
   readonly #timers = new Map<Timer, () => void>()
   #phase: Phase = { state: 'Connect' }
   #heardAt = 0
@@ -73,7 +74,7 @@ export class Session {
     return this.#phase.state === 'Established' ? this.#phase : undefined
   }
 
-  /** Without prefixes, all routes are compared. */
+  /** Queues UPDATEs for those of the prefixes, or of all routes, that the peer lacks as wanted. `isLast` starts sending them. */
   compareRoutes(prefixes: readonly string[] | undefined, isLast: boolean): void {
     const rib = this.established?.rib
     if (rib === undefined) return
@@ -88,7 +89,7 @@ export class Session {
     this.#changeRib(({ rib, local, agreement }) => rib.setNextHops(chooseNextHops(local, agreement, this.#ports.links())))
   }
 
-  /** Without a NOTIFICATION, a peer that agreed on graceful restart keeps the routes. */
+  /** Closes the connection, after sending `farewell`. Without that, a peer that agreed on graceful restart keeps the routes. */
   close(farewell?: Notification): void {
     if (this.state === 'Idle') return
     if (farewell !== undefined && this.state !== 'Connect') this.#send(farewell)
@@ -212,6 +213,7 @@ export class Session {
   #send(message: Message): void {
     this.#ports.onMessage('sent', message.type)
     if (this.#connection.write(encodeMessage(message)) || this.#isBlocked) return
+    // The send buffer has just filled up. The session ends unless it drains in time (RFC 9687).
     const ms = Math.max(SEND_HOLD_MS, 2 * (this.established?.agreement.holdMs ?? 0))
     const down: Down = { reason: 'PeerNotReading', detail: `the router read nothing for ${ms / 1_000} s` }
     this.#startTimer('sendHold', ms, () => this.fail(down, notification('send hold timer expired')))

@@ -33,7 +33,7 @@ export function unnumberedLink(config: PeerConfig, links: readonly Link[]): Link
 
 const linkLocalOf = (link: Link): Ip | undefined => link.addresses.find(({ ip }) => isLinkLocal(ip))?.ip
 
-/** A device that is created again keeps its name and gets another index. Sockets stay bound to the old one. */
+/** Returns a device's ifindex. It reveals a recreated device, which keeps its name while sockets stay bound to the old index. */
 export const indexOfDevice = (device: string | undefined, links: readonly Link[]): number | undefined =>
   links.find(({ name }) => name === device)?.index
 
@@ -107,14 +107,16 @@ export function chooseNextHops(local: Ip, agreement: Agreement, links: readonly 
   const nextHops: Partial<Record<Family, Path['nextHops']>> = {}
   for (const family of agreement.families) {
     const ip = agreement.extendedNextHop ? local : ownAddress(family, local, links)
+    // A link-local next hop fills both the global and the link-local field (RFC 2545 §3).
     if (ip !== undefined) nextHops[family] = isLinkLocal(ip) ? [ip, ip] : [ip]
   }
   return nextHops
 }
 
 /**
- * Returns `local`, or an address of the other family on the same link. Host addresses come late, because they often move between nodes.
- * A transient address comes last: it still works, and without a next hop the family would lose its routes.
+ * Returns this node's address in a family: `local`, or else one on the same link. An address with a subnet is preferred to a /32
+ * or /128, which often moves between nodes. A temporary or deprecated address is the last resort: it still works, and without a
+ * next hop the family would lose its routes.
  */
 export function ownAddress(family: Family, local: Ip, links: readonly Link[]): Ip | undefined {
   if (familyOf(local) === family) return local

@@ -1,6 +1,6 @@
 /**
- * The list of TCP sockets by sock_diag(7). Unlike /proc/net/tcp, it names the device that a socket is bound to. Each message has the header
- * of netlink(7). Ports are in network order, and other numbers little-endian.
+ * Encodes and decodes a netlink dump of TCP sockets, sock_diag(7). Unlike /proc/net/tcp, it names the device that a socket is
+ * bound to. Each message has the header of netlink(7). Ports are in network order, and other numbers little-endian.
  *
  *              16       17         18    20       24
  *     request  | family | protocol | 0 0 | states | ID |
@@ -14,7 +14,7 @@ import type { TcpConnection } from './tcp-table.ts'
 
 export const NETLINK_SOCK_DIAG = 4
 const SOCK_DIAG_BY_FAMILY = 20
-const REQUEST_LIST = 0x301 // NLM_F_REQUEST, NLM_F_DUMP
+const DUMP_REQUEST_FLAGS = 0x301 // NLM_F_REQUEST, NLM_F_DUMP
 const ADDRESS_FAMILIES = { ipv4: 2, ipv6: 10 }
 const IPPROTO_TCP = 6
 const ONLY_ESTABLISHED = 1 << 1
@@ -30,7 +30,7 @@ export function encodeSocketDump(family: Family, localPort: number): Uint8Array 
   const view = new DataView(new ArrayBuffer(REQUEST_ID_OFFSET + ID_BYTES))
   view.setUint32(0, view.byteLength, true)
   view.setUint16(4, SOCK_DIAG_BY_FAMILY, true)
-  view.setUint16(6, REQUEST_LIST, true)
+  view.setUint16(6, DUMP_REQUEST_FLAGS, true)
   view.setUint8(16, ADDRESS_FAMILIES[family])
   view.setUint8(17, IPPROTO_TCP)
   view.setUint32(20, ONLY_ESTABLISHED, true)
@@ -38,7 +38,7 @@ export function encodeSocketDump(family: Family, localPort: number): Uint8Array 
   return new Uint8Array(view.buffer)
 }
 
-/** Decodes one datagram of the list. Any message but a socket ends the list: NLMSG_DONE, or an error. */
+/** Decodes one datagram of the dump. Any message but a socket ends the dump: NLMSG_DONE, or an error. */
 export function decodeSocketDump(b: Uint8Array): { readonly connections: readonly BoundConnection[]; readonly isLast: boolean } {
   const view = new DataView(b.buffer, b.byteOffset, b.length)
   const connections: BoundConnection[] = []
@@ -50,6 +50,7 @@ export function decodeSocketDump(b: Uint8Array): { readonly connections: readonl
     const [local, remote] = [id + 4, id + 20].map((start) => ipFromBytes(b.subarray(start, start + addressBytes)))
     if (local && remote)
       connections.push({ local, localPort: view.getUint16(id), remote, deviceIndex: view.getUint32(id + 36, true) })
+    // Messages are aligned to four bytes. The minimum keeps a faulty length of 0 from looping forever.
     at += Math.max(ANSWER_ID_OFFSET + ID_BYTES, (view.getUint32(at, true) + 3) & ~3)
   }
   return { connections, isLast: false }

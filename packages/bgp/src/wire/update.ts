@@ -32,7 +32,7 @@ export interface Path {
   readonly bandwidth: { readonly as: number; readonly bytesPerSecond: number } | undefined
 }
 
-/** Makes an UPDATE of encoded prefixes. */
+/** Wraps encoded prefixes into an UPDATE that withdraws them, or announces them with fixed attributes. */
 export type Envelope = (prefixes: Uint8Array) => Update
 
 type Attribute = readonly [flags: number, code: number]
@@ -71,6 +71,7 @@ export function encodeUpdate({ withdrawn, attributes, announced }: Update): Uint
   return concatBytes(lengthOf(withdrawn), withdrawn, lengthOf(attributes), attributes, announced)
 }
 
+/** Returns the envelope that announces prefixes with this path. An IPv6 next hop needs MP_REACH_NLRI. */
 export function announcement(path: Path): Envelope {
   const nextHops = path.nextHops.flatMap((ip) => [...ipBytes(ip)])
   const hasIpv4NextHop = familyOf(path.nextHops[0]) === 'ipv4'

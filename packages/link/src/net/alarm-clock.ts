@@ -15,7 +15,7 @@ interface Timer {
   readonly run: () => void
 }
 
-/** Each change looks at all waiting timers, so this clock suits dozens of them, not thousands. */
+/** Creates the clock. Setting or cancelling a timer scans all waiting ones, so it suits dozens of timers, not thousands. */
 export function createAlarmClock(openAlarm: Native['openAlarm'] = loadNative().openAlarm, base: Clock = systemClock): Clock {
   const timers = new Set<Timer>()
   let ringsAt: number | undefined

@@ -8,7 +8,7 @@ export interface LinkCounters {
   close(): void
 }
 
-/** `memoryHost` has an implementation in memory. */
+/** Opens the kernel's counters, or the simulated ones of `memoryHost`. */
 export type OpenLinkCounters = () => LinkCounters
 
 /** The kernel writes this file without the RTNL lock, which RTM_GETLINK would wait for. A line begins with `name: bytes packets`. */

@@ -19,7 +19,7 @@ export interface Netlink {
 
 export type OpenNetlink = (groups: number, handlers: NetlinkHandlers) => Netlink
 
-/** netlink(7): the kernel makes no datagram of a list larger than this. */
+/** The largest datagram of a dump, netlink(7). */
 const MAX_DATAGRAM_BYTES = 32_768
 const RECEIVE_BUFFER_BYTES = 1 << 20
 /** The relay thread (native/relay.c) passes an errno on as a message of this length. */

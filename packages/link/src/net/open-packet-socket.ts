@@ -47,6 +47,7 @@ export const openPacketSocket: OpenPacketSocket = (link, options) => openOn(back
 function openOn(clock: Clock, link: Link, options: PacketSocketOptions): PacketSocket {
   const { etherType } = options
   const native = openBoundSocket(link, etherType, RECEIVE_BUFFER_BYTES)
+  // The second socket only counts frames, so it gets the smallest buffer.
   const kernelMatch = new KernelMatch(native, etherType, () => openBoundSocket(link, etherType, 0))
   const terms = { linkIndex: link.index, mac: macBytes(link.mac), maxAgeMicros: (options.maxAgeMs ?? MAX_AGE_MS) * 1000 }
   const limitAge = (maxAgeMs: number) => {

@@ -23,7 +23,7 @@ export const MAX_AGE_MS = 3_000
 /** A request that has waited longer is not answered from the cache, because the program may want to drop it. */
 export const MAX_REPEATED_AGE_MS = 100
 
-/** Bytes that are read of a frame, with its Ethernet header: some more than the MTU, for a tag, and for an MTU that grows. */
+/** Returns how many bytes of a frame are read. It adds room to the MTU for the header, a VLAN tag, and a slightly raised MTU. */
 export const longestFrame = (link: Link): number => Math.min(link.mtu + 64, 65_536)
 
 export interface PacketSocketOptions {
@@ -74,8 +74,8 @@ export interface PacketSocket {
   /** From now on frames older than this are dropped. */
   limitAge(maxAgeMs: number): void
   /**
-   * Frames that the kernel dropped because of a full queue since the last call (PACKET_STATISTICS). Those that did not match, and never woke
-   * the program, are reported to onDrop before it returns.
+   * Returns how many frames the kernel has dropped for a full queue since the last call (PACKET_STATISTICS). It also reports to
+   * `onDrop` how many the kernel's filter has dropped because of `match`.
    */
   kernelDrops(): number
   close(): void

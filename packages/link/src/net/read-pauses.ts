@@ -1,18 +1,20 @@
+/**
+ * Saves CPU on a busy socket, as interrupt coalescing does. Waking the thread costs more than reading one more frame. So under
+ * load the event loop stops polling the socket for a moment (a "pause"), and then reads the queued frames in one batch.
+ */
 import type { Clock } from '@clarion/program/clock'
 
-/** The end of a pause is a wake-up too, so a pause saves nothing unless more frames than this arrive during it. */
+/** The frame rate above which pausing pays. At lower rates it saves nothing, because its timer wakes the thread too. */
 const FRAMES_PER_PAUSE = 2
 /**
- * A socket is busy once it is this many frames ahead of that rate. The heartbeats of a few nodes may arrive together by chance.
+ * Pausing begins after this many frames in excess of FRAMES_PER_PAUSE. A smaller burst may be the heartbeats of a few nodes that
+ * arrive together by chance.
  */
 const BURST_FRAMES = 8
 /** Node's timers fire up to this much early, which is not worth another wait. */
 const EARLY_MS = 2
 
-/**
- * Pauses a busy socket for `pauseMs` after a read, so that frames are read in batches: a wake-up costs more than reading another
- * frame. Returns the function to call after each read.
- */
+/** Returns the function to call after each read, with the number of frames. It pauses a busy socket for `pauseMs`. */
 export function createReadPauses(
   clock: Clock,
   pauseMs: number,
@@ -23,7 +25,7 @@ export function createReadPauses(
   let surplus = 0
   let isPaused = false
   const endPause = () => {
-    const leftMs = readAt + pauseMs - clock.now() // A call of `receive` during the pause extends it.
+    const leftMs = readAt + pauseMs - clock.now() // A read on demand (`PacketSocket.receive`) extends the pause.
     if (leftMs > EARLY_MS) return void clock.after(leftMs, endPause)
     isPaused = false
     setPaused(false)

@@ -47,16 +47,19 @@ interface CollectedSettings {
 /** A listing in progress. It consists of three netlink dumps: addresses, IPv4 routes and IPv6 routes. */
 interface Listing {
   readonly sequence: number
-  /** Lists that are still to be requested: the kernel makes one at a time for each socket. */
+  /** The dumps that are still to be requested. The kernel runs one at a time for each socket. */
   readonly next: readonly ('addresses' | Family)[]
   /** The settings so far, by link index. */
   readonly found: Map<number, CollectedSettings>
   /** The subnets that have a route so far. */
   readonly subnets: Set<string>
+  /** The kernel's tables changed during a dump (NLM_F_DUMP_INTR). */
   readonly interrupted: boolean
 }
 
-/** Lists addresses and routes, and lists them again after any event: only the lists show the whole state. */
+/**
+ * Watches the addresses and routes of all links. An event only triggers new dumps, because events do not show the whole state.
+ */
 export function watchIpSettings(
   open: OpenNetlink,
   { onChange, onFault, signal, clock = backgroundClock }: WatchIpSettingsOptions,
@@ -69,11 +72,12 @@ export function watchIpSettings(
   let notBefore = 0
   /** There was an event, or a lost one, since the listing began. */
   let isOutdated = false
-  let cancel = () => {}
+  let cancelTimer = () => {}
 
+  /** Schedules a new listing, in place of the scheduled one. While a listing runs, this serves as its timeout. */
   const listAfter = (ms: number) => {
-    cancel()
-    cancel = clock.after(ms, () => {
+    cancelTimer()
+    cancelTimer = clock.after(ms, () => {
       isOutdated = false
       startedAt = clock.now()
       requestNextDump({ sequence, next: ['addresses', 'ipv4', 'ipv6'], found: new Map(), subnets: new Set(), interrupted: false })
@@ -94,14 +98,14 @@ export function watchIpSettings(
     const now = clock.now()
     notBefore = Math.max(startedAt + MIN_LIST_INTERVAL_MS, now + PAUSE_FACTOR * (now - startedAt))
     listAfter(isOutdated || interrupted ? notBefore - now : Math.max(RELIST_INTERVAL_MS, notBefore - now))
-    // An interrupted list may lack objects that existed all the time.
+    // An interrupted dump may lack objects that existed all the time, so it is reported only if nothing was reported yet.
     if (lastReported !== undefined && (interrupted || sameSettings(lastReported, found))) return
     lastReported = found
     onChange(found)
   }
   const handleMessage = (message: NetlinkMessage) => {
     if (!message.multi && message.kind !== 'error') return onNotification()
-    if (listing === undefined || message.sequence !== listing.sequence) return // an abandoned list
+    if (listing === undefined || message.sequence !== listing.sequence) return // a late reply to an earlier dump
     if (message.interrupted) listing = { ...listing, interrupted: true }
     if (message.kind === 'address') {
       const { linkIndex, ...address } = message.address
@@ -110,7 +114,7 @@ export function watchIpSettings(
     } else if (message.kind === 'route') {
       for (const gateway of message.gateways) addGateway(listing, gateway)
       if (message.subnet !== undefined) addRoute(listing, message.subnet)
-    } else if (message.kind === 'done' || message.kind === 'error') requestNextDump(listing) // a kernel without a family has none of its routes
+    } else if (message.kind === 'done' || message.kind === 'error') requestNextDump(listing) // A dump fails if the kernel lacks that family.
   }
   const netlink = open(RTMGRP_ADDRESSES | RTMGRP_ROUTES, {
     onDatagram(bytes) {
@@ -132,7 +136,7 @@ export function watchIpSettings(
   signal.addEventListener(
     'abort',
     () => {
-      cancel()
+      cancelTimer()
       netlink.close()
     },
     { once: true },

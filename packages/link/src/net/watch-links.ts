@@ -1,3 +1,7 @@
+/**
+ * Watches the node's interfaces by netlink, much like a Kubernetes informer. It requests a dump of all links (a "listing"),
+ * applies the events that follow, and repeats the dump from time to time.
+ */
 import { isDrop } from '@clarion/inet'
 import { backgroundClock, type Clock } from '@clarion/program/clock'
 import { diffLinks } from '../rules/diff-links.ts'
@@ -44,7 +48,7 @@ export const watchLinks: WatchLinks = (options) => {
     }
     options.onChange(merged)
   }
-  // Two sockets: the event of a pulled cable does not wait behind a long list of routes.
+  // Each watch has its own socket, so that the event of a pulled cable does not wait behind a long dump of routes.
   watchLinksAlone(openNetlink, {
     ...options,
     onChange(latest) {
@@ -70,23 +74,24 @@ export function watchLinksAlone(
   let table = NO_LINKS
   let lastReported: ReadonlyMap<number, Link> | undefined
   let sequence = 0
-  let cancel: () => void = () => {}
+  let cancelTimer: () => void = () => {}
 
-  const awaitAnswer = () => {
-    cancel()
-    cancel = clock.after(REPLY_TIMEOUT_MS, () => {
-      if (table.listing?.begun === false) list()
-      else cancel = clock.after(RELIST_INTERVAL_MS - REPLY_TIMEOUT_MS, list)
+  /** Schedules the next dump: after REPLY_TIMEOUT_MS if the kernel has not begun to reply, and else at the usual interval. */
+  const restartReplyTimeout = () => {
+    cancelTimer()
+    cancelTimer = clock.after(REPLY_TIMEOUT_MS, () => {
+      if (table.listing?.begun === false) requestDump()
+      else cancelTimer = clock.after(RELIST_INTERVAL_MS - REPLY_TIMEOUT_MS, requestDump)
     })
   }
-  const list = () => {
-    awaitAnswer()
+  const requestDump = () => {
+    restartReplyTimeout()
     table = startListing(table, ++sequence)
-    if (!netlink.send(encodeLinkDump(sequence))) listSoon()
+    if (!netlink.send(encodeLinkDump(sequence))) retryDumpSoon()
   }
-  const listSoon = () => {
-    cancel()
-    cancel = clock.after(RETRY_MS, list)
+  const retryDumpSoon = () => {
+    cancelTimer()
+    cancelTimer = clock.after(RETRY_MS, requestDump)
   }
   const netlink = open(RTMGRP_LINK, {
     onDatagram(bytes) {
@@ -95,9 +100,11 @@ export function watchLinksAlone(
         return onFault(new LinkFault('LINKS_UNKNOWN', `The kernel told of links in a way we do not know: ${messages.drop}.`))
       const changes = applyLinkMessages(table, messages)
       table = changes.table
-      if (changes.listed === 'again') listSoon()
-      // The answer waits behind an abandoned list. Another request would abandon it too, and a slow reader would never catch up.
-      else if (table.listing?.begun === false && messages.some(({ multi }) => multi)) awaitAnswer()
+      if (changes.listed === 'again') retryDumpSoon()
+      // Parts of an earlier dump (`multi`) still arrive, so the reply to our request is queued behind them, and gets more time.
+      // If each timeout requested yet another dump, a slow reader would never finish one.
+      else if (table.listing?.begun === false && messages.some(({ multi }) => multi)) restartReplyTimeout()
+      // The first report waits for a complete dump.
       if (lastReported === undefined && changes.listed !== 'whole') return
       const { added, removed, changed } = diffLinks(lastReported ?? new Map(), table.links)
       if (lastReported !== undefined && added.length + removed.length + changed.length === 0) return
@@ -107,16 +114,16 @@ export function watchLinksAlone(
     /** ENOBUFS: the queue was full, and further messages are lost (netlink(7)). */
     onError(errno) {
       if (errno !== 'ENOBUFS') onFault(new LinkFault('LINKS_UNKNOWN', `Reading news of links failed: ${errno}.`, errno))
-      listSoon()
+      retryDumpSoon()
     },
   })
   signal.addEventListener(
     'abort',
     () => {
-      cancel()
+      cancelTimer()
       netlink.close()
     },
     { once: true },
   )
-  list()
+  requestDump()
 }

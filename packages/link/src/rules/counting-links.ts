@@ -60,8 +60,8 @@ const CHILD_KINDS: ReadonlySet<string | undefined> = new Set(['macvlan', 'macvta
 const NO_MAC = '00:00:00:00:00:00'
 
 /**
- * The links that may announce IPv4 addresses, in the given order. Only the administrative state decides, never the carrier: a cable comes
- * and goes, and a socket may stay open over it. `named` has the interfaces that advertisements name.
+ * Chooses the links that may announce, in the given order. It ignores the carrier, because a socket can stay open while a cable
+ * is pulled. `named` has the interfaces that advertisements name.
  */
 export function countingLinks(
   links: Iterable<Link>,

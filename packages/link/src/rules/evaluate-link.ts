@@ -1,4 +1,4 @@
-/** Whether a link can take the traffic of clients for an address. The speaker ranks its links by it, and `clarion doctor` reports it. */
+/** Tells from a link's addresses and routes how well it can take the traffic for an IP, and which gateway it can probe. */
 import { cidrContains, cidrOf, familyOf, type Ip, ipToInt } from '@clarion/inet'
 import type { LinkAddress } from '../wire/address-message.ts'
 import type { Link } from './link.ts'
@@ -57,8 +57,8 @@ export const hasIpv4 = ({ addresses }: Link): boolean => addresses.some(({ ip })
 export const lacksIpv6 = ({ addresses }: Link): boolean => addresses.every(({ ip }) => familyOf(ip) === 'ipv4')
 
 /**
- * Whether the link can probe a neighbour from an address of its own. A probe without one is a duplicate check of the neighbour's address, and
- * could make it give that address up.
+ * Whether the link has a source address for an ARP or NDP request to `ip`. A request without one is duplicate address detection,
+ * and could make the neighbour give up its address.
  */
 export const canProbe = ({ addresses }: Link, ip: Ip): boolean =>
   addresses.some((own) => familyOf(own.ip) === familyOf(ip) && own.ip !== ip)

@@ -34,14 +34,14 @@ export function startListing(table: LinkTable, sequence: number): LinkTable {
   return { ...table, listing: { sequence, begun: false, named: new Set(), interrupted: false } }
 }
 
-/** Applies one datagram. Events and lists come through the same socket, in the kernel's order. */
+/** Applies one datagram. Events and the parts of a dump (`multi`) come through the same socket, in the kernel's order. */
 export function applyLinkMessages(table: LinkTable, messages: readonly NetlinkMessage[]): LinkChanges {
   const links = new Map(table.links)
   const named = new Set(table.listing?.named)
   let { listing } = table
   let listed: LinkChanges['listed']
   for (const message of messages) {
-    const isReply = message.multi || message.kind === 'error' // events may carry the number of the request that caused them
+    const isReply = message.multi || message.kind === 'error' // The sequence number alone would not tell: events can have one.
     const belongsToListing = listing !== undefined && isReply && message.sequence === listing.sequence
     if (listing !== undefined && belongsToListing) {
       listing = { ...listing, begun: true, interrupted: listing.interrupted || message.interrupted }

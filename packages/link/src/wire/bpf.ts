@@ -39,6 +39,7 @@ export const frameFilter = (etherType: number, words?: WordRanges): Uint8Array =
   assemble([
     [LOAD_HALF, 0, 0, 12],
     ...(etherType === ETHERTYPE_IPV6 ? IS_NEIGHBOR : [[JUMP_IF_EQUAL, 0, 1, etherType] as const]),
+    // A frame of the wanted type arrives here, and is accepted or jumps to the tests of `words`. Any other lands on DROP.
     words === undefined ? [RETURN, 0, 0, WHOLE_PACKET] : [JUMP, 0, 0, 1],
     DROP,
     ...(words === undefined ? [] : [...words.offsets.flatMap((offset) => hasWord(offset, words.ranges)), DROP]),
@@ -100,7 +101,7 @@ export const groupFilter = (etherType: number, { offset, words }: GroupFilter): 
  */
 export const defaultRoutesFilter = (): Uint8Array =>
   assemble([
-    [LOAD_HALF, 0, 0, 6], // flags: NLM_F_MULTI marks a list
+    [LOAD_HALF, 0, 0, 6], // flags: NLM_F_MULTI marks a dump
     [JUMP_IF_ANY_BIT, 5, 0, 0x0200],
     [LOAD_HALF, 0, 0, 4], // type
     [JUMP_IF_EQUAL, 1, 0, 0x1800], // RTM_NEWROUTE

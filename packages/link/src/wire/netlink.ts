@@ -49,9 +49,9 @@ export type NetlinkMessage = Envelope &
   (
     | { readonly kind: 'link' | 'link-gone'; readonly link: LinkMessage }
     | { readonly kind: 'address'; readonly address: AddressMessage }
-    /** A route that is new, or on a list: its next hops if it is a default route, or its subnet if it leads to neighbours. */
+    /** A route from an event or a dump: its next hops if it is a default route, or its subnet if it is directly connected. */
     | { readonly kind: 'route'; readonly gateways: readonly GatewayMessage[]; readonly subnet?: AddressMessage }
-    /** The end of a list; `errno` is 0 when it is whole. */
+    /** The end of a dump. `errno` is 0 unless the dump has failed. */
     | { readonly kind: 'done'; readonly errno: number }
     /** An answer to a request; 0 is success. */
     | { readonly kind: 'error'; readonly errno: number }
