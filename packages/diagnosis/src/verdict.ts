@@ -30,13 +30,15 @@ export function evaluateService(explanation: Omit<Explanation, 'verdict'>, cause
   const untested = (state: string) =>
     cannotTell(`${service} ${state}; to test a connection, run clarion explain ${service} --connect.`)
   const nodes = nameSome([...new Set(announcement.owners.flatMap(({ node }) => node ?? []))])
-  const isConfirmed = announcement.from !== 'computed' && announcement.no === null
+  // A computed election only says which node should answer. In each part, `no` is the reason why it does not announce.
+  const isAnnouncedInLayer2 = nodes !== '' && announcement.from !== 'computed' && announcement.no === null
+  const isSentByBgp = bgp?.no === null
   const but = problem === undefined ? '' : `, but ${problem}`
   const [unservedIp] = explanation.unserved ?? []
-  if (unservedIp && ((nodes !== '' && isConfirmed) || bgp?.no === null))
+  if (unservedIp && (isAnnouncedInLayer2 || isSentByBgp))
     return fails(`${service} is announced, but ${unservedIp.message} (${unservedIp.why}).`)
-  if (nodes !== '' && isConfirmed) return untested(`is announced at ${ips} by ${nodes}${but}`)
-  if (bgp?.no === null) return untested(`is announced at ${ips} by BGP${but}`)
+  if (isAnnouncedInLayer2) return untested(`is announced at ${ips} by ${nodes}${but}`)
+  if (isSentByBgp) return untested(`is announced at ${ips} by BGP${but}`)
   const reason = cause ?? (usesLayer2(explanation) ? announcement.no : bgp?.no)?.message
   if (reason !== undefined) return fails(`${service} has ${ips}, but is not announced: ${reason}.`)
   return untested(nodes === '' ? `has ${ips}` : `should be announced at ${ips} by ${nodes}, but no speaker confirms it`)

@@ -7,21 +7,40 @@ import { isUnread } from '../cluster/reading.ts'
 import { nameSome } from '../cluster/speaker-answers.ts'
 import { classifyTrial } from '../connect/classify-trial.ts'
 import { OUTSIDE_SUBNETS, ROUTED_ON_LINK, whyUnusable } from '../connect/find-cause.ts'
-import { type Attempt, hasWrongReply, isAccepted, isErratic, isTried, lacksReply, type Trial } from '../connect/trial.ts'
+import {
+  type Attempt,
+  hasWrongReply,
+  isAccepted,
+  isErratic,
+  isTried,
+  lacksReply,
+  type Trial,
+  type Untried,
+} from '../connect/trial.ts'
 import { type Evidence, MAX_TRIED, type Sample } from '../evidence/evidence.ts'
 import { type Finding, type Level, note, skipped } from './finding.ts'
 
 export function checkConnections({ sample }: Evidence): readonly Finding[] {
   if (isUnread(sample)) return [skipped(sample.failure)]
-  const findings = sample.trials.map((trial): Finding => {
-    const attempt = classifyTrial(trial)
-    const { service: name, message, remedy } = attempt
-    const likeness = isTried(trial) ? (trial.doubt ?? describeLikeness(trial, attempt)) : message
-    const state = describeState(attempt)
-    return { level: levelOf(attempt), name, is: 'service', state, message, remedy, line: `${name}: ${message}`, likeness }
-  })
+  const findings = [...sample.trials.map(toFinding), ...listSparedPorts(sample)]
   const overLimitMessage = `doctor tries at most ${MAX_TRIED} Services, and has left out ${nameSome(sample.others)}. To try them, name their addresses, or their namespace with -n`
-  return [...findings, ...listSparedPorts(sample), ...(sample.others.length === 0 ? [] : [skipped(overLimitMessage)])]
+  if (sample.others.length > 0) findings.push(skipped(overLimitMessage))
+  return findings
+}
+
+function toFinding(trial: Trial | Untried): Finding {
+  const evaluation = classifyTrial(trial)
+  const { service: name, message, remedy } = evaluation
+  return {
+    level: levelOf(evaluation),
+    name,
+    is: 'service',
+    state: describeState(evaluation),
+    message,
+    remedy,
+    line: `${name}: ${message}`,
+    groupKey: buildGroupKey(trial, evaluation),
+  }
 }
 
 /** Adds a note about the ports, such as SSH, that got no test connection because their servers may ban this machine. */
@@ -31,8 +50,13 @@ function listSparedPorts({ trials }: Sample): readonly Finding[] {
   return ports.length === 0 ? [] : [note(`${message}. To test one Service, run clarion explain NAME --connect`)]
 }
 
-/** Builds the key by which `doctor` merges findings into one line. Services that fail in the same way get the same key. */
-function describeLikeness(trial: Trial, { place, caveat, ports, message }: Attempt): string {
+/**
+ * Builds the key by which `doctor` merges findings into one line, because one firewall can break hundreds of Services. Their
+ * messages differ in IPs and ports, so the key consists of the traits that point to a cause.
+ */
+function buildGroupKey(trial: Trial | Untried, { place, caveat, ports, message }: Attempt): string {
+  if (!isTried(trial)) return message
+  if (trial.whyInconclusive !== undefined) return trial.whyInconclusive
   const { failure } = trial
   const failureTraits = failure && [
     failure.result,
@@ -43,7 +67,8 @@ function describeLikeness(trial: Trial, { place, caveat, ports, message }: Attem
   ]
   const dnsCodes = new Set(ports.flatMap(({ dnsCode }) => dnsCode ?? []))
   const subnetCause = [OUTSIDE_SUBNETS, ROUTED_ON_LINK].find((cause) => message.includes(cause))
-  return [place, caveat, trial.other?.is, ports.some(isErratic), subnetCause, failureTraits, ...dnsCodes].join()
+  const otherFamilyResult = trial.other?.is
+  return [place, caveat, otherFamilyResult, ports.some(isErratic), subnetCause, failureTraits, ...dnsCodes].join()
 }
 
 /** Words the result without an IP or a port. `doctor` prints this short form if another finding explains the result. */

@@ -33,7 +33,7 @@ export interface Finding {
   /** A complete line that `doctor` prints in place of "name: state: message". */
   readonly line?: string
   /** `doctor` merges the findings of one row of table.ts that have the same level and key, even if their messages differ. */
-  readonly likeness?: string
+  readonly groupKey?: string
 }
 
 export const ok = (message: string): Finding => ({ level: 'ok', message, remedy: null })

@@ -109,12 +109,12 @@ export const writeLines = (findings: readonly CheckFinding[]): readonly FindingL
   arrangeByCause(findings).flatMap(mergeIntoLines)
 
 function groupAlike(findings: readonly CheckFinding[]): readonly (readonly CheckFinding[])[] {
-  const likenessOf = ({ kind, level, causes, likeness, line, state, message, remedy }: CheckFinding): string => {
+  const groupKeyOf = ({ kind, level, causes, groupKey, line, state, message, remedy }: CheckFinding): string => {
     // Under a cause, neither the level nor the fix is printed, so they do not separate lines.
     if (causes.length > 0) return `${kind} hence ${state ?? message}`
-    return `${kind} ${level} ${likeness ?? line ?? [state, message, remedy]}`
+    return `${kind} ${level} ${groupKey ?? line ?? [state, message, remedy]}`
   }
-  return [...Map.groupBy(findings, likenessOf).values()]
+  return [...Map.groupBy(findings, groupKeyOf).values()]
 }
 
 /** Findings with the same words become one line, which names their subjects. */

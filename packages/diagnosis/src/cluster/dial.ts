@@ -50,7 +50,8 @@ export interface OwnAddress {
 export function listOwnAddresses(): readonly OwnAddress[] {
   return Object.values(networkInterfaces()).flatMap((addresses = []) =>
     addresses.flatMap(({ address, cidr, internal }) => {
-      const [ip, subnet] = [parseIp(address), parseCidr(cidr ?? '')]
+      const ip = parseIp(address)
+      const subnet = parseCidr(cidr ?? '')
       return ip && subnet && !internal && !address.startsWith('fe80') ? { ip, subnet } : []
     }),
   )

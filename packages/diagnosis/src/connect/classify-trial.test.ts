@@ -4,7 +4,7 @@ import { expect, test } from '@jest/globals'
 import { checkConnections } from '../checks/connections.ts'
 import type { DialResult } from '../cluster/dial.ts'
 import type { Evidence } from '../evidence/evidence.ts'
-import { evaluateInstallation } from '../verdict.ts'
+import { evaluateInstallation, listAttempts } from '../verdict.ts'
 import { classifyTrial } from './classify-trial.ts'
 import { countNeededDials, MAX_DIALS } from './shares.ts'
 import type { Failure, Share, Trial } from './trial.ts'
@@ -159,7 +159,7 @@ test('only Services with the same symptom share a line', () => {
     return { ...REACHED, failure, ports: [{ port: 80, ...all(result) }] }
   })
   const [refused, first, second] = checkConnections({ sample: { trials, others: [] } } as unknown as Evidence)
-  expect([refused?.likeness === first?.likeness, first?.likeness === second?.likeness]).toEqual([false, true])
+  expect([refused?.groupKey === first?.groupKey, first?.groupKey === second?.groupKey]).toEqual([false, true])
 })
 
 test('a known fault is the headline, and a success says what it did not prove', () => {
@@ -177,3 +177,15 @@ test.each([[[1, 1]], [[1, 1, 1]], [[5, 1]], [Array(11).fill(2)]])(
     expect([missedOnce ** dials < 0.05, missedOnce ** (dials - 1) < 0.05, dials <= MAX_DIALS]).toEqual([true, false, true])
   },
 )
+
+test.each([
+  [{ kind: 'lost-pods' }, 'Node'],
+  [{ kind: 'unserved', why: 'NoEndpoints' }, 'Pod'],
+  [{ kind: 'conflict' }, 'Way'],
+] as const)('a failure that %j explains has the place %s, and the fix of that cause', (cause, place) => {
+  const finding = { level: 'problem', name: service.key, is: 'service', message: '', remedy: null, causes: [] } as const
+  const trial = { ...REACHED, ports: [{ port: 80, ...all('timed out') }], failure: DROPPED }
+  const causes = [{ ...finding, ...cause, remedy: 'repair the cause' }]
+  const attempts = listAttempts({ sample: { trials: [trial], others: [] } }, [{ ...finding, kind: 'connect', causes }])
+  expect(attempts).toMatchObject([{ place, remedy: 'repair the cause', verdict: { outcome: 'Fails' } }])
+})

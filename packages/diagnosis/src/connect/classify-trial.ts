@@ -89,7 +89,7 @@ export function classifyTrial(trial: Trial | Untried, knownFault?: KnownFault): 
 type Classified = Omit<Attempt, 'service' | 'result' | 'ports'>
 
 function classifyResults(trial: Trial): Classified {
-  const { service, failure, doubt: caveat } = trial
+  const { service, failure, whyInconclusive: caveat } = trial
   if (caveat === undefined) return addBadReply(trial, failure ? classifyFailure(trial, failure) : classifySuccess(trial))
   const message = `${describeResults(trial)}, but ${caveat}`
   const remedy = `wait a minute, and test it alone: clarion explain ${service.key} --connect`
@@ -141,7 +141,8 @@ function addBadReply(trial: Trial, classified: Classified): Classified {
 
 function classifySuccess(trial: Trial): Classified {
   const { key } = trial.service
-  const [results, caveat] = [describeResults(trial), whyUnproven(trial)]
+  const results = describeResults(trial)
+  const caveat = whyUnproven(trial)
   const subnetNote = isOutsideSubnets(trial) ? `. Clients need a route, because ${OUTSIDE_SUBNETS}` : ''
   if (caveat === null) {
     const verdict = {
@@ -166,32 +167,38 @@ function whyUnproven({ vantage, node, reachesNode, other }: Trial): string | nul
 }
 
 function classifyFailure(trial: Trial, failure: Failure): Classified {
-  const { service, ports } = trial
-  const results = describeResults(trial)
   if (failure.isLimited) return classifyRateLimit(trial, failure)
   if (failure.port.protocol === 'UDP') return classifyDns(trial, failure)
   if (isErratic(failure)) return classifyErratic(trial, failure)
-  const closed = namePorts(ports.filter((port) => !isOpen(port)))
-  const failed = `${service.key} accepts no connection to ${closed}${trial.other ? ` at ${trial.address}` : ''}`
-  const isPartial = ports.some(isOpen)
+  return classifyClosedPort(trial, failure)
+}
+
+/** Classifies a TCP port that accepts no connection. That may be intended if other ports work, or a filter blocks this machine. */
+function classifyClosedPort(trial: Trial, failure: Failure): Classified {
+  const { service, ports } = trial
+  const results = describeResults(trial)
+  const closedPorts = namePorts(ports.filter((port) => !isOpen(port)))
+  const symptom = `${service.key} accepts no connection to ${closedPorts}${trial.other ? ` at ${trial.address}` : ''}`
+  const hasOpenPort = ports.some(isOpen)
   // A port that the endpoints lack is a certain cause only if it has a name. Cilium's Gateway works although its endpoints lack
   // its ports, but those have numbers.
   const isCertain = failure.lacksPort && typeof failure.port.targetPort === 'string'
-  const obstacle = isCertain || isPartial ? null : whyCannotLocate(trial, failure)
+  const obstacle = isCertain || hasOpenPort ? null : whyCannotLocate(trial, failure)
   if (obstacle !== null) {
-    const verdict = { outcome: 'CannotTell', message: `${failed} from here, but ${obstacle.caveat}.` } as const
+    const verdict = { outcome: 'CannotTell', message: `${symptom} from here, but ${obstacle.caveat}.` } as const
     return { verdict, ...obstacle, place: null, message: `${results}, but ${obstacle.caveat}` }
   }
   const { place, because, remedy } = findCause(trial, failure)
   const filter = isCertain || whyUnusable(trial, failure) ? null : findFilter(trial, failure)
-  const caveat = filter ?? (isPartial ? 'clients may need only its other ports' : null)
+  const caveat = filter ?? (hasOpenPort ? 'clients may need only its other ports' : null)
   const look = `at ${PLACES[place]}: ${because}`
   if (caveat === null) {
-    const verdict = { outcome: 'Fails', message: `${failed}: look at ${PLACES[place]}.` } as const
+    const verdict = { outcome: 'Fails', message: `${symptom}: look at ${PLACES[place]}.` } as const
     return { verdict, caveat, place, message: `${results}. Look ${look}`, remedy }
   }
-  const verdict = { outcome: isPartial ? 'CannotTell' : 'Fails', message: `${failed}; ${caveat}.` } as const
-  if (filter === null) return { verdict, caveat, place, message: `${results}. If clients need ${closed}, look ${look}`, remedy }
+  const verdict = { outcome: hasOpenPort ? 'CannotTell' : 'Fails', message: `${symptom}; ${caveat}.` } as const
+  if (filter === null)
+    return { verdict, caveat, place, message: `${results}. If clients need ${closedPorts}, look ${look}`, remedy }
   const snatAdvice = adviseOnSourceNat(trial, failure)
   const nextStep = snatAdvice ? `${snatAdvice}. Otherwise ${remedy}` : remedy
   return {

@@ -89,7 +89,8 @@ export function whyUnusable({ own, address, ports }: Trial, { atNodePort }: Fail
   const lan = own.find(({ subnet }) => cidrContains(subnet, address) && subnet.length < BITS[subnet.family] - 1)
   if (lan === undefined || ports.some(isOpen)) return undefined
   const { family, first, length } = lan.subnet
-  const [offset, name] = [ipToInt(address) - first, `${ipFromInt(first, family)}/${length}`]
+  const offset = ipToInt(address) - first
+  const name = `${ipFromInt(first, family)}/${length}`
   if (family === 'ipv4' && offset === 2n ** BigInt(BITS.ipv4 - length) - 1n) return `the IP is the broadcast address of ${name}`
   // Some systems do reach the network address. So it is not blamed if the node port fails too.
   return offset === 0n && (atNodePort === undefined || isAccepted(atNodePort))

@@ -17,8 +17,8 @@ async function sweep(works: (service: number, before: number) => boolean) {
   const pace = { headStartMs: 1_000, inSampleMs: 0, betweenServicesMs: 0 }
   const trials = (await sweepServices(views, tryService, (done) => progress.push(done), pace)) as readonly Trial[]
   expect(progress).toEqual(views.map((_, i) => i + 1))
-  const blamed = trials.filter(({ failure, doubt }) => failure && !doubt).length
-  return { depths, blamed, doubted: trials.filter(({ doubt }) => doubt).length }
+  const blamed = trials.filter(({ failure, whyInconclusive }) => failure && !whyInconclusive).length
+  return { depths, blamed, doubted: trials.filter(({ whyInconclusive }) => whyInconclusive).length }
 }
 
 test('beyond the sample, a healthy Service gets one connection', async () => {

@@ -17,8 +17,8 @@ export const SAMPLE_SIZE = 16
 /** With more controls than this, one may fail without suggesting a rate limit, because it may be a lost packet. */
 const FEW_CONTROLS = 4
 const PACE = { headStartMs: 2_000, inSampleMs: 50, betweenServicesMs: 20 }
-const RATE_LIMIT_DOUBT = 'Services that had worked failed at the same time, so a rate limit probably blocks this machine'
-const EARLIER_FAILURE_DOUBT = 'an earlier connection failed, perhaps because of a rate limit or one broken pod'
+const PROBABLY_RATE_LIMITED = 'Services that had worked failed at the same time, so a rate limit probably blocks this machine'
+const FAILED_EARLIER = 'an earlier connection failed, perhaps because of a rate limit or one broken pod'
 
 /** How thoroughly a Service is tested. `each node` tries each port too, and connects often enough to reach every node's pods. */
 export type Depth = 'one connection' | 'each port' | 'each node'
@@ -36,7 +36,8 @@ export async function sweepServices(
   onProgress?: OnProgress,
   { headStartMs, inSampleMs, betweenServicesMs } = PACE,
 ): Promise<readonly Outcome[]> {
-  const [sample, others] = [services.slice(0, SAMPLE_SIZE), services.slice(SAMPLE_SIZE)]
+  const sample = services.slice(0, SAMPLE_SIZE)
+  const others = services.slice(SAMPLE_SIZE)
   const outcomes = new Map<ServiceView, Outcome>()
   let done = 0
   async function tryAndRecord(service: ServiceView, depth: Depth): Promise<void> {
@@ -69,8 +70,8 @@ export async function sweepServices(
     const outcome = outcomes.get(service)
     if (outcome === undefined || !isTried(outcome)) return outcome ?? []
     const isRetried = failed.includes(service)
-    if (outcome.failure === undefined) return isRetried ? { ...outcome, doubt: EARLIER_FAILURE_DOUBT } : outcome
-    return isBanned || (isLimited && isRetried) ? { ...outcome, doubt: RATE_LIMIT_DOUBT } : outcome
+    if (outcome.failure === undefined) return isRetried ? { ...outcome, whyInconclusive: FAILED_EARLIER } : outcome
+    return isBanned || (isLimited && isRetried) ? { ...outcome, whyInconclusive: PROBABLY_RATE_LIMITED } : outcome
   })
 }
 

@@ -26,7 +26,7 @@ async function listDials(see: (second: number) => object, editAt = (_: number) =
 test.each<[string, (second: number) => object, readonly number[]]>([
   ['works', () => ({ ports: [OPEN] }), [0]],
   ['works on one port', () => ({ ports: [OPEN, CLOSED] }), [0]],
-  ['is behind a rate limit', () => ({ ports: [CLOSED], doubt: 'a limit' }), [0]],
+  ['is behind a rate limit', () => ({ ports: [CLOSED], whyInconclusive: 'a limit' }), [0]],
   ['fails', () => ({ ports: [CLOSED] }), BACKING_OFF],
   ['fails sometimes', () => ({ ports: [{ ...CLOSED, accepted: 3 }] }), BACKING_OFF],
   ['heals', (second) => ({ ports: [second < 10 ? CLOSED : OPEN] }), [0, 5, 15]],

@@ -18,8 +18,8 @@ const cacheKeyOf = ({ key, ips, ports }: ServiceView): string => [key, ips, port
  * Whether the trial must not be repeated: more connections would feed a rate limit, or reach a port that works. A port that works
  * only sometimes is retried.
  */
-const isSettled = ({ ports, doubt, failure }: Trial): boolean =>
-  doubt !== undefined || failure?.isLimited === true || (ports.some(isOpen) && !ports.some(isErratic))
+const isSettled = ({ ports, whyInconclusive, failure }: Trial): boolean =>
+  whyInconclusive !== undefined || failure?.isLimited === true || (ports.some(isOpen) && !ports.some(isErratic))
 
 export class TrialMemory {
   readonly #lastTrials = new Map<string, { readonly trial: Trial; readonly at: number; readonly pauseMs: number }>()
@@ -44,7 +44,8 @@ export class TrialMemory {
     })
     const fresh = new Map((await tryServices(due)).map((trial) => [trial.service.key, trial]))
     return services.flatMap((service) => {
-      const [trial, previous] = [fresh.get(service.key), this.#lastTrials.get(cacheKeyOf(service))]
+      const trial = fresh.get(service.key)
+      const previous = this.#lastTrials.get(cacheKeyOf(service))
       if (trial === undefined || !isTried(trial)) return previous?.trial ?? trial ?? []
       const pauseMs = previous === undefined ? FIRST_PAUSE_MS : Math.min(2 * previous.pauseMs, LONGEST_PAUSE_MS)
       this.#lastTrials.set(cacheKeyOf(service), { trial, at: this.#now(), pauseMs })

@@ -40,7 +40,7 @@ export interface Trial {
   /** The clues about one of the failed ports, or undefined if all connections were accepted. */
   readonly failure: Failure | undefined
   /** Why the result may say nothing about this Service, such as a rate limit that blocks this machine. sweep.ts sets it. */
-  readonly doubt?: string
+  readonly whyInconclusive?: string
 }
 
 export interface Untried extends Pick<Trial, 'sparedPorts'> {

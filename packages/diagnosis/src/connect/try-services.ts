@@ -46,7 +46,9 @@ export async function tryServices(
   network = { exchange, reachNode },
 ): Promise<readonly (Trial | Untried)[]> {
   if (client === undefined) return services.map((service) => ({ service, untried: 'a folder has no proxy' }))
-  const [answering, own, list] = [indexAnswering(states), listOwnAddresses(), openLists(client)]
+  const answering = indexAnswering(states)
+  const own = listOwnAddresses()
+  const list = openLists(client)
   const vantage = findVantage(facts, own, process.env)
   const reachabilityByIp = new Map<string, Promise<boolean>>()
 
@@ -87,22 +89,24 @@ export async function tryServices(
     const [first = service.ips[0], second] = service.ips.filter((serviceIp) =>
       own.some(({ ip }) => familyOf(ip) === familyOf(serviceIp)),
     )
-    if (first === undefined) return { service: service, untried: 'it has no IP' }
+    if (first === undefined) return { service, untried: 'it has no IP' }
     const [trial, other] = await Promise.all([tryAddress(service, first, depth), second && tryAddress(service, second, depth)])
     return isTried(trial) ? joinFamilies(service.ips, trial, other && isTried(other) ? other : undefined) : trial
   }
 
   /** Tests the ports of one IP, and collects clues about one port that fails. */
   async function tryAddress(service: ServiceView, address: Ip, depth: Depth): Promise<Trial | Untried> {
-    const leaveOut = (untried: string): Untried => ({ service: service, untried })
+    const leaveOut = (untried: string): Untried => ({ service, untried })
     const spec = await readSpec(service, list)
     if (spec === undefined) return leaveOut(PORTS_UNREAD)
     const wanted = spec.ports.filter(({ port }) => only === undefined || port === only)
     const testable = wanted.filter(chooseRequest)
     if (testable.length === 0) return leaveOut(wanted.length === 0 ? `it has no port ${only}` : 'only TCP and DNS can be tested')
-    const sparedPorts = depth === 'each node' && sample.includes(service.key) ? [] : testable.filter(mayBanClients)
+    const mayRiskBan = depth === 'each node' && sample.includes(service.key)
+    const sparedPorts = mayRiskBan ? [] : testable.filter(mayBanClients)
     const ports = testable.filter((port) => !sparedPorts.includes(port))
     if (ports.length === 0) return { ...leaveOut('its server may ban clients that do not log in'), sparedPorts }
+
     const owner = owners.find((candidate) => candidate.address === address && candidate.node !== null)
     const pods = countPodsByNode(facts.endpoints.get(service.key))
     const [anyNode = ''] = [...pods.keys(), ...facts.nodes.keys()]
@@ -116,13 +120,11 @@ export async function tryServices(
     const chosen =
       depth === 'one connection' ? ports.toSorted((a, b) => ratePort(a) - ratePort(b)).slice(0, 1) : ports.slice(0, MAX_PORTS)
     const tried = await tryPorts((port) => network.exchange(address, port.port, port), chosen, dials)
-    // UDP may go unanswered on purpose, so a failure of TCP says more.
-    const failed = tried.filter((attempt) => !isAccepted(attempt))
-    const tcpFailures = failed.filter(({ port }) => port.protocol === 'TCP')
-    const portToExamine = tcpFailures.find(isErratic) ?? tcpFailures[0] ?? failed[0]
+
+    const portToExamine = choosePortToExamine(tried)
     const failure = portToExamine && (await examinePort(service, spec, portToExamine, { address, node, dials, depth }))
     return {
-      service: service,
+      service,
       address,
       ports: tried.map(({ port: { port, protocol }, ...share }) => ({ port, protocol, ...share })),
       untriedPorts: testable.length - tried.length,
@@ -140,6 +142,13 @@ export async function tryServices(
     }
   }
   return await sweepServices(services, tryService, onProgress)
+}
+
+/** Chooses the failed port that says most, at best one that works sometimes. UDP comes last: it may go unanswered on purpose. */
+function choosePortToExamine(ports: readonly TriedPort[]): TriedPort | undefined {
+  const failed = ports.filter((port) => !isAccepted(port))
+  const tcpFailures = failed.filter(({ port }) => port.protocol === 'TCP')
+  return tcpFailures.find(isErratic) ?? tcpFailures[0] ?? failed[0]
 }
 
 const ratePort = (port: ServicePort): number =>

@@ -66,9 +66,9 @@ export async function explainService(
   const routes = bgpPart(view, connection, decided, health)
   const bgp = routes && (await refineRefusal(routes, view, connection, decided.config))
   // The lack of an L2Advertisement is no fault if BGP or another program announces the Service.
-  const isLeftToBgp = bgp?.no === null && layer2.no?.why === 'NoMatchingAdvertisement'
-  const isDelegated = layer2.no?.why === 'NoMatchingAdvertisement' && hasOtherAnnouncer(connection)
-  const announcement = isLeftToBgp || isDelegated ? { ...layer2, no: null } : layer2
+  const isSentByBgp = bgp?.no === null
+  const needsNoLayer2 = layer2.no?.why === 'NoMatchingAdvertisement' && (isSentByBgp || hasOtherAnnouncer(connection))
+  const announcement = needsNoLayer2 ? { ...layer2, no: null } : layer2
 
   const relevantFindings = chooseFindings(view, findings)
   const problems = relevantFindings.filter(isProblem)

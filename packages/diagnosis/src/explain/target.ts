@@ -20,7 +20,8 @@ export interface Target {
 /** Parses `192.0.2.1:80` or `[2001:db8::1]:80`. Returns undefined for other forms. */
 export function parseTarget(text: string): Target | undefined {
   const [, ipv6, ipv4, digits] = /^(?:\[(.*)\]|([\d.]+)):(\d+)$/.exec(text) ?? []
-  const [ip, port] = [parseIp(ipv6 ?? ipv4 ?? ''), Number(digits)]
+  const ip = parseIp(ipv6 ?? ipv4 ?? '')
+  const port = Number(digits)
   if (ip !== undefined && (port < 1 || port > 65_535)) throw new CommandRefused(`${digits} is not a port.`)
   return ip && { ip, port }
 }

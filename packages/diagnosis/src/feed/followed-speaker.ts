@@ -106,7 +106,7 @@ export class FollowedSpeaker {
     const state = stateOrThrow(readSpeakerState(await readJson((await this.#open('/state')).body)))
     const before = this.testimony
     const text = JSON.stringify({ ...state, at: undefined })
-    if (before !== undefined && text === this.#lastPolledState) this.#noteHeard(before, false)
+    if (before !== undefined && text === this.#lastPolledState) this.#noteHeard(before, { hasChanges: false })
     else this.#beginTestimony()(convertState(state))
     // After a change of the speaker's version, the next request tries the stream again.
     this.#lastPolledState = before === undefined || before.speaker.version === state.version ? text : undefined
@@ -136,11 +136,11 @@ export class FollowedSpeaker {
       for (const move of line.moves ?? []) onMove(`${move.address} ${move.to} ${move.at}`, { ...move, at: toOurTime(move.at) })
       const hasChanges = (line.speaker ?? line.addresses ?? line.dropped ?? line.moves) !== undefined
       // `more` says that the update continues in the next line.
-      if (speaker !== undefined && line.more !== true) this.#noteHeard({ speaker, addresses }, hasChanges)
+      if (speaker !== undefined && line.more !== true) this.#noteHeard({ speaker, addresses }, { hasChanges })
     }
   }
 
-  #noteHeard(report: Omit<Testimony, 'heardAt'>, hasChanges: boolean): void {
+  #noteHeard(report: Omit<Testimony, 'heardAt'>, { hasChanges }: { readonly hasChanges: boolean }): void {
     const { wallNow, onChange, onPing } = this.#deps
     const before = this.heardAt ?? 0
     this.heardAt = wallNow()

@@ -62,7 +62,8 @@ function findLayer2Entrance({ facts, speakers, connection, health }: Site, { key
     usedWithout: (dead) => (used.includes(dead) ? elect(dead) : used),
     switchFrom(dead) {
       const [next = ''] = elect(dead)
-      const [owner, successor] = [speakers.get(dead), speakers.get(next)]
+      const owner = speakers.get(dead)
+      const successor = speakers.get(next)
       if (sendsHeartbeats(owner) && sendsHeartbeats(successor))
         return { outcome: 'BackWithinSecond', seconds: 1, share: 1, why: `${next} takes the IP`, remedy: null }
       const remedy = 'run Clarion’s speakers on all nodes, with --fast-failure-detection'

@@ -72,7 +72,8 @@ export async function fetchBackends(
   if ('failure' in sliceList) return sliceList
   if ('failure' in serviceList) return serviceList
   const slices = sliceList.objects.flatMap((object) => {
-    const [forMarking, forProxy] = [readBackends(object), slice.safeParse(object).data]
+    const forMarking = readBackends(object)
+    const forProxy = slice.safeParse(object).data
     return 'view' in forMarking && forProxy !== undefined ? { ...forMarking.view, ...forProxy } : []
   })
   const services = serviceList.objects.flatMap((object) => service.safeParse(object).data ?? [])

@@ -45,7 +45,8 @@ export function describeSite(
   const speakers = livingPrograms.filter(({ role, node }) => role === 'speaker' && !stopped.has(node))
   const listNodesWithLabel = (labels: readonly string[]) =>
     [...nodes.values()].filter((node) => labels.some((label) => node.labels.has(label))).map(({ name }) => name)
-  const [controlPlanes, etcdMembers] = [listNodesWithLabel(CONTROL_PLANE_LABELS), listNodesWithLabel([ETCD_LABEL])]
+  const controlPlanes = listNodesWithLabel(CONTROL_PLANE_LABELS)
+  const etcdMembers = listNodesWithLabel([ETCD_LABEL])
   return {
     connection,
     facts: toAnnounceFacts(connection, config),

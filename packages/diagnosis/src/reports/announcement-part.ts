@@ -53,18 +53,12 @@ export function reportedPart(
   const notes = silenceNotes(silent)
   if (best === undefined) return { silent: notes }
   const disagreements = rest.filter((state) => !agree(state, best)).map(({ node }) => `${node} and ${best.node} disagree`)
-  const owner = best.addresses[0]?.owner
-  // If the owner did not reply, its ServiceL2Status may say why it does not announce. Without an owner, any such status counts,
-  // because only the first candidate knows the reason.
-  const refusingStatus = states.some(({ node }) => node === owner)
-    ? undefined
-    : reports.find(({ node, interfaces }) => node === (owner ?? node) && interfaces === undefined)
-  const refusal = readUnanswered(refusingStatus?.unanswered ?? '') ?? null
+  const refusingStatus = findRefusingStatus(best, states, reports)
   const restarting = new Set(best.addresses.map(({ standsInFor }) => standsInFor))
   return {
     from: 'speakers',
     at,
-    no: best.unanswered ?? (best.refused === null ? refusal : { why: best.refused, ...unansweredBecause(best.refused) }),
+    no: findRefusal(best, refusingStatus),
     advertisements: best.advertisements,
     candidates: best.candidates.items.map(
       (candidate): CandidatePart => ({
@@ -79,6 +73,28 @@ export function reportedPart(
     ),
     notes: [...conflictNotes(states), ...disagreements, ...notes],
   }
+}
+
+/**
+ * Finds the ServiceL2Status that says why an owner that did not reply does not announce. Without an owner, any such status
+ * counts, because only the first candidate knows the reason.
+ */
+function findRefusingStatus(
+  best: ServiceState,
+  states: readonly ServiceState[],
+  statuses: readonly AnnouncingNode[],
+): AnnouncingNode | undefined {
+  const owner = best.addresses[0]?.owner ?? null
+  const hasOwnerReplied = states.some(({ node }) => node === owner)
+  if (hasOwnerReplied) return undefined
+  return statuses.find((status) => !answers(status) && (owner === null || status.node === owner))
+}
+
+/** Says why the Service is not announced: in the speaker's own words, or by the name of its reason, or else from the status. */
+function findRefusal(state: ServiceState, status: AnnouncingNode | undefined): AnnouncementPart['no'] {
+  if (state.unanswered) return state.unanswered
+  if (state.refused !== null) return { why: state.refused, ...unansweredBecause(state.refused) }
+  return readUnanswered(status?.unanswered ?? '') ?? null
 }
 
 function parseReply(answer: SpeakerReply['answer']) {
@@ -150,6 +166,7 @@ function ownerParts(
   })
   const all = [...fromSpeakers, ...fromStatuses, ...fromNeighbours]
   if (all.length > 0) return all
+  // No node is known to answer. The elected owner is still shown, unless its own reply says that it does not answer.
   return [{ ...partOf(owned), node: owner !== null && asked.has(owner) ? null : owner, interfaces: [] }]
 }
 

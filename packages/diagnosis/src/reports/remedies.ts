@@ -23,10 +23,10 @@ const REFUSAL_REMEDIES: Remedies = {
   NoClusterIPs: () => 'wait for its cluster IP; a headless Service (clusterIP: None) cannot be a load balancer',
   NotEnoughClusterIPs: () => 'set ipFamilyPolicy to PreferDualStack or SingleStack',
   RequestInvalid: ({ message }) => {
-    const place = locateRequestFault(message)
-    if (place === 'both') return 'remove one of the two'
+    const faultyField = locateRequestFault(message)
+    if (faultyField === 'both') return 'remove one of the two' // spec.loadBalancerIP and the annotation
     const what =
-      place === 'spec'
+      faultyField === 'spec'
         ? 'one address, or use the annotation metallb.io/loadBalancerIPs for two'
         : 'one address, or for dual stack an IPv4 and an IPv6 address with a comma between them'
     return `write ${what}; no quotes, lengths or ranges`
@@ -39,7 +39,8 @@ const REFUSAL_REMEDIES: Remedies = {
   FamiliesChanged: ({ wanted }) => `nothing to do: it is given addresses for ${wanted}`,
   UnknownPool: ({ pool }) =>
     `change the annotation metallb.io/address-pool, or create the IPAddressPool ${pool} and advertise it`,
-  PoolNotCompatible: ({ pool, home }) => `request pool ${home}, which has the address, or an address of pool ${pool}`,
+  PoolNotCompatible: ({ pool, home: poolOfIp }) =>
+    `request pool ${poolOfIp}, which has the address, or an address of pool ${pool}`,
   OutsideEveryPool: ({ ips }) => {
     if (ips.some((ip) => ip === '0.0.0.0' || ip === '::'))
       return 'remove the request: kube-vip takes this address to mean DHCP, and Clarion assigns only addresses of pools'
@@ -51,8 +52,8 @@ const REFUSAL_REMEDIES: Remedies = {
   AddressTaken: ({ by }) =>
     by === undefined ? 'request another address' : `request another address, or give it and ${by} ${TO_SHARE}`,
   // The differing field is externalTrafficPolicy or the selector. Without one, the Services lack a common sharing key.
-  SharingDiffers: ({ by: [holder = 'its holders'], differs }) =>
-    differs === undefined
+  SharingDiffers: ({ by: [holder = 'its holders'], differs: differingField }) =>
+    differingField === undefined
       ? `request another address, or give it and ${holder} ${TO_SHARE}, without changing a key that ${holder} has`
       : `request another address, or give it the externalTrafficPolicy of ${holder}. With Local, both must select the same pods`,
   PortInUse: ({ port, by }) => `use another port than ${port}, which ${by} has, or request another address`,
@@ -63,8 +64,8 @@ const REFUSAL_REMEDIES: Remedies = {
       ? 'request another address, or wait until its cool-down ends'
       : `add addresses to pool ${refusal.pool}, or remove ",strict" from its annotation clarion.dev/rest-released`,
   PoolExhausted: ({ pool, wanted }) => `add ${ADDRESSES[wanted]} to pool ${pool}, or request another pool`,
-  PoolsExhausted: ({ wanted, untried }) => {
-    if (untried)
+  PoolsExhausted: ({ wanted, untried: hasNoAutomaticPool }) => {
+    if (hasNoAutomaticPool)
       return 'let a pool assign to it: change spec.autoAssign or spec.serviceAllocation of one, or create a pool for it'
     return wanted === 'dual'
       ? 'write free addresses of both families into one pool: a Service gets its two addresses from one pool'
@@ -89,19 +90,19 @@ const REFUSAL_REMEDIES: Remedies = {
   ReservationChoosing: () => 'wait until its status lists its addresses',
   ReservationExhausted: ({ reservation, wanted }) =>
     `list more ${ADDRESSES[wanted]} of a pool in spec.addresses of AddressReservation ${reservation} (in place of spec.fromPool), or release one of its addresses`,
-  RequestContradicts: ({ reservation, asked }) =>
-    `remove the request for ${asked}, or the annotation clarion.dev/reservation: ${reservation}`,
+  RequestContradicts: ({ reservation, asked: requestedPoolOrIps }) =>
+    `remove the request for ${requestedPoolOrIps}, or the annotation clarion.dev/reservation: ${reservation}`,
   // After a restore from a backup, an IP that is kept for a Service that does not exist yet can fill the quota.
-  QuotaExceeded: ({ quota, awaited }) =>
-    awaited === undefined
+  QuotaExceeded: ({ quota, awaited: ipKeptByRestore }) =>
+    ipKeptByRestore === undefined
       ? `release an address that counts against AddressQuota ${quota}, or raise the quota`
       : `wait until five minutes have passed since the restore, or raise AddressQuota ${quota}`,
   NetBoxAwaited: ({ pool }, namespace) =>
     `let a sync by \`clarion netbox\` succeed. If no other cluster uses the range, go on without NetBox: kubectl -n ${namespace} annotate ipaddresspool ${pool} clarion.dev/netbox-spare-`,
   PoolChanged: ({ from }) => `nothing to do if it should move. To keep its address, let it request pool ${from}`,
   // Without requested IPs, the Service has requested a reservation that lacks its present IP.
-  RequestChanged: ({ asked }) =>
-    asked.length === 0
+  RequestChanged: ({ asked: requestedIps }) =>
+    requestedIps.length === 0
       ? 'nothing to do if it should move. Otherwise list its address in the reservation, or remove its annotation clarion.dev/reservation'
       : 'nothing to do: it moves to the addresses that it requests',
   RestoreUnderWay: () => 'wait a few seconds, or restore the pool of its former address',

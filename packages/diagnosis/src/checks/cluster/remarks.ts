@@ -38,7 +38,9 @@ export function listRemarks({ connection, focus }: Evidence): readonly Finding[]
 /** Gives hints if no advertisement matches the Service: one that is meant for it may have a wrong pool name or selector. */
 function whyNotAdvertised(service: ServiceView, connection: ClusterConnection, decided: Decided): readonly string[] {
   const { no: refusal, advertisements } = computedPart(service.key, connection, decided, '')
-  if (refusal?.why !== 'NoMatchingAdvertisement' || bgpPart(service, connection, decided)?.no === null) return []
+  if (refusal?.why !== 'NoMatchingAdvertisement') return []
+  const isSentByBgp = bgpPart(service, connection, decided)?.no === null
+  if (isSentByBgp) return []
   if (hasOtherAnnouncer(connection)) return ['there is no speaker and no advertisement, so another program must announce it']
   const pool = poolOfAll(service, decided.config?.pools ?? [])?.name
   const notSelecting = (decided.config?.l2Advertisements ?? []).filter(

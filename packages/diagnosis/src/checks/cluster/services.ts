@@ -97,7 +97,7 @@ export const findScaledToZero = (evidence: Evidence): readonly Finding[] =>
       ...finding,
       remedy: null,
       line: `${finding.name} is not announced, because ${finding.message}`,
-      likeness: 'all',
+      groupKey: 'all',
     }))
 
 /** Finds the Services that list an IP of a pool in spec.externalIPs, which does not request it. */
@@ -186,7 +186,8 @@ export function findOtherClass({ connection: { facts, client, settings }, alloca
     'Clarion does not announce it because of its class, and may give its IP to another Service',
     `if another load balancer announces the IP, take that IP out of the pool. Otherwise recreate the Service ${withOurClass}`,
   )
-  const foreign = client === undefined ? [] : [...facts.services.values()].filter(isForeign)
+  const isFolder = client === undefined
+  const foreign = isFolder ? [] : [...facts.services.values()].filter(isForeign)
   return foreign.flatMap(({ key, ips, hasHostname }) => {
     const subject = { name: key, is: 'service', why: 'OtherClass' } as const
     if (ips.length === 0 && !hasHostname) return { ...pending, ...subject, state: 'no address' }

@@ -37,22 +37,23 @@ export function evaluateNodes(evidence: Evidence): readonly NodeFault[] {
   return [...findOtherKeys(evidence), ...findMissingPods(evidence), ...nodeFaults]
 }
 
-/** Finds a lost node, a stopped container or a lost link. `version` is null if the node's speaker has not answered. */
+/** Finds a lost node, a stopped container or a lost link. */
 function evaluateMachine(
   { name, lost, links, version }: NodeReport,
   pod: SpeakerPodView | undefined,
   { connection }: Evidence,
 ): NodeFault | undefined {
+  const hasSpeakerAnswered = version !== null
   const lostNode = { kind: 'lost', state: 'lost', since: lost?.since ?? null } as const
   if (lost !== null && hasLostAllLinks(links))
     return { ...lostNode, message: 'none of its interfaces has a carrier', remedy: standingRemedy('LinksCut') }
-  if (version === null && connection.facts.nodes.get(name)?.notReady)
+  if (!hasSpeakerAnswered && connection.facts.nodes.get(name)?.notReady)
     return {
       ...lostNode,
       message: 'Kubernetes reports the node as not ready',
       remedy: 'check the node: its power, network and kubelet',
     }
-  if (version === null && pod?.stoppedBy !== undefined)
+  if (!hasSpeakerAnswered && pod?.stoppedBy !== undefined)
     return { kind: 'speaker', state: 'speaker down', ...describeStop('speaker', pod.stoppedBy, connection.settings) }
   if (lost !== null)
     return { ...lostNode, message: 'the other nodes do not hear its speaker', remedy: standingRemedy('NoSpeaker') }
@@ -86,7 +87,8 @@ function evaluateSpeaker(
 ): NodeFault | undefined {
   const state = 'speaker not ready'
   const missing = allReasons.filter((word) => !word.startsWith(OTHER_KEY_PREFIX))
-  const isStarting = version === null ? pod?.state === 'starting' : missing.includes('NotSynced')
+  const hasSpeakerAnswered = version !== null
+  const isStarting = hasSpeakerAnswered ? missing.includes('NotSynced') : pod?.state === 'starting'
   if (isStarting && connection.facts.nodesWithoutGossipSecret?.has(name)) {
     const message = 'it waits for the Secret with the gossip key, which the controller creates'
     const remedy = hasNoLeader(connection) ? 'repair the controller' : 'wait a minute, then read the log of the controller'
@@ -97,7 +99,7 @@ function evaluateSpeaker(
   const isOverdue = pod?.state === 'starting' && now - (pod.unreadySince ?? 0) > STARTS_WITHIN_MS
   if (!isOverdue || allReasons.length > 0) return undefined
   const readLog = `read its log: kubectl logs -n ${connection.namespace} -l app.kubernetes.io/component=speaker`
-  if (version === null) return { kind: 'speaker', state, message: 'its pod is not ready', remedy: readLog }
+  if (!hasSpeakerAnswered) return { kind: 'speaker', state, message: 'its pod is not ready', remedy: readLog }
   // The speaker calls itself ready, so the kubelet's probes do not reach it. The fix is that of a failed liveness probe.
   const { remedy } = describeStop('speaker', 'Completed', connection.settings)
   return { kind: 'speaker', state, message: 'the speaker works, but its pod is not ready', remedy }

@@ -15,7 +15,7 @@ export function checkGossipPorts({
   const problems = probes.flatMap(({ pod: { node: name, ip, gossipPort = GOSSIP_PORT }, tcp, udp }): readonly Finding[] => {
     const failures = [tcp === 'accepted' ? [] : `TCP: ${tcp}`, udp === 'refused' ? 'UDP: refused' : []].flat().join(', ')
     const line = `${ip}:${gossipPort} of ${name} cannot be reached from here: ${failures}`
-    return failures === '' ? [] : [{ ...problem(line, remedy), name, is: 'node', state: 'not reached', line, likeness: failures }]
+    return failures === '' ? [] : [{ ...problem(line, remedy), name, is: 'node', state: 'not reached', line, groupKey: failures }]
   })
   const openCount = probes.length - problems.length
   // Speakers never answer a gossip message without the key, so silence proves nothing.

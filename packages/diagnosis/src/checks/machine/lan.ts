@@ -38,7 +38,7 @@ export function findSilent({ arp, here }: Pick<Machine, 'arp' | 'here'>): readon
     const where = answers.map(({ link }) => link).join(', ')
     return {
       ...aboutAddress(address, problem(`no machine answers ARP for ${address} on ${where}`, LET_ARP_PASS)),
-      likeness: where,
+      groupKey: where,
     }
   })
 }

@@ -159,7 +159,8 @@ function hostFirewallFindings({ facts }: Cluster, config: CiliumConfig, states: 
  */
 function vlanFindings({ facts }: Cluster, config: CiliumConfig, states: readonly SpeakerState[]): readonly Finding[] {
   const listOf = (key: string): readonly string[] => config[key]?.match(/[^\s,"[\]]+/g) ?? []
-  const [bypassed, devices] = [listOf('vlan-bpf-bypass'), listOf('devices')]
+  const bypassed = listOf('vlan-bpf-bypass')
+  const devices = listOf('devices')
   const names = new Set([
     ...facts.config.l2Advertisements.flatMap(({ spec }) => spec.interfaces),
     ...states.flatMap(({ addresses }) => addresses.items.flatMap(({ interfaces }) => interfaces)),
