@@ -10,7 +10,8 @@ import { type Ends, MULTIHOP_PORT, Neighbor, type NeighborPorts, SINGLE_HOP_PORT
 import type { LocalEnd, OpenUdp, UdpSocket } from './udp.ts'
 
 const BIND_RETRY_MS = 1_000
-const [FIRST_SOURCE_PORT, SOURCE_PORTS] = [49_152, 16_384] // RFC 5881 §4
+const FIRST_SOURCE_PORT = 49_152 // RFC 5881 §4
+const SOURCE_PORTS = 16_384
 const NOT_RUNNING = {
   state: 'Down',
   multihop: false,

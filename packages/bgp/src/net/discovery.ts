@@ -7,11 +7,13 @@ import { type Ip, ipToInt } from '@clarion/inet'
 import type { Clock, Link } from '@clarion/link'
 import { isLinkLocal } from '../rules/addresses.ts'
 import { ADVERTISE_EVERY_MS } from '../rules/timing.ts'
-import { checkAdvertisement, encodeAdvertisement, encodeSolicitation, isAllZeros } from '../wire/router-discovery.ts'
-import type { DiscoveryPort, Transport } from './transport.ts'
+import { checkAdvertisement, encodeAdvertisement, encodeSolicitation, resemblesOldSpeaker } from '../wire/router-discovery.ts'
+import type { DiscoverySocket, Transport } from './transport.ts'
 
 const ALL_NODES = 'ff02::1' as Ip
 const ALL_ROUTERS = 'ff02::2' as Ip
+/** The chosen router can be replaced by any other once it has sent no advertisement for this long. */
+const ROUTER_TIMEOUT_MS = 3 * ADVERTISE_EVERY_MS
 
 interface DiscoveryDeps {
   readonly clock: Clock
@@ -35,7 +37,7 @@ const isPreferredTo = (a: HeardRouter, b: HeardRouter): boolean =>
 export class Discovery {
   readonly link: Link
   readonly #deps: DiscoveryDeps
-  #socket: DiscoveryPort | undefined
+  #socket: DiscoverySocket | undefined
   #chosen: HeardRouter | undefined
   #cancelTimer = () => {}
 
@@ -72,10 +74,11 @@ export class Discovery {
     const { clock, onDrop, onNewRouter } = this.#deps
     const fault = isLinkLocal(router) ? checkAdvertisement(bytes)?.drop : 'ra-malformed'
     if (fault === 'ra-from-speaker') return
-    const [before, heard] = [this.#chosen, { router, at: clock.now(), mayBeSpeaker: isAllZeros(bytes) }]
-    const hasBetterRouter =
-      before && before.router !== router && heard.at - before.at < 3 * ADVERTISE_EVERY_MS && isPreferredTo(before, heard)
-    if (fault !== undefined || hasBetterRouter) return void onDrop(fault ?? 'ra-from-second-router')
+    if (fault !== undefined) return void onDrop(fault)
+    const before = this.#chosen
+    const heard = { router, at: clock.now(), mayBeSpeaker: resemblesOldSpeaker(bytes) }
+    const hasOtherRouter = before !== undefined && before.router !== router && heard.at - before.at < ROUTER_TIMEOUT_MS
+    if (hasOtherRouter && isPreferredTo(before, heard)) return void onDrop('ra-from-second-router')
     this.#chosen = heard
     if (router !== before?.router) onNewRouter()
   }

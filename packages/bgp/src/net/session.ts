@@ -74,7 +74,7 @@ export class Session {
     return this.#phase.state === 'Established' ? this.#phase : undefined
   }
 
-  /** Queues UPDATEs for those of the prefixes, or of all routes, that the peer lacks as wanted. `isLast` starts sending them. */
+  /** Compares the wanted routes with those sent, for these prefixes or else for all. `isLast` starts sending the UPDATEs. */
   compareRoutes(prefixes: readonly string[] | undefined, isLast: boolean): void {
     const rib = this.established?.rib
     if (rib === undefined) return

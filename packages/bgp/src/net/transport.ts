@@ -19,7 +19,7 @@ export interface Connection {
 }
 
 /** The ICMPv6 socket on the interface of an unnumbered peer. */
-export interface DiscoveryPort {
+export interface DiscoverySocket {
   send(bytes: Uint8Array, group: Ip): void
   close(): void
 }
@@ -37,7 +37,7 @@ export interface Transport {
   /** The BGP connections of other processes between the same addresses, on any device. Without a source, any local address counts. */
   findForeignSessions(target: Target): Promise<readonly ForeignSession[]>
   /** Throws if the interface has gone. */
-  openDiscovery(device: string, onAdvertisement: (bytes: Uint8Array, from: Ip) => void): DiscoveryPort
+  openDiscovery(device: string, onAdvertisement: (bytes: Uint8Array, from: Ip) => void): DiscoverySocket
 }
 
 export const MAX_PASSWORD_BYTES = 80 // TCP_MD5SIG_MAXKEYLEN

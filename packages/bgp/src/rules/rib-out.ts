@@ -161,7 +161,8 @@ export class RibOut {
 
   #wantedForm(prefix: string): Form {
     const family = prefixFamily(prefix)
-    const [route, nextHops] = [this.#wanted.get(prefix), this.#nextHops[family]]
+    const route = this.#wanted.get(prefix)
+    const nextHops = this.#nextHops[family]
     if (route === undefined || nextHops === undefined) return this.#withdrawals[family]
     const cached = this.#formCache[family].get(route)
     if (cached !== undefined) return cached

@@ -33,4 +33,4 @@ export function checkAdvertisement(b: Uint8Array): Drop<'ra-malformed' | 'ra-fro
  * Whether all fields of an advertisement are 0. Its sender may be a speaker of 0.3, which has no mark, or RouterOS with
  * `ra-lifetime=none`.
  */
-export const isAllZeros = (b: Uint8Array): boolean => b.subarray(4, ADVERTISEMENT_BYTES).every((byte) => byte === 0)
+export const resemblesOldSpeaker = (b: Uint8Array): boolean => b.subarray(4, ADVERTISEMENT_BYTES).every((byte) => byte === 0)

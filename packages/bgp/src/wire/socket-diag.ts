@@ -18,7 +18,9 @@ const DUMP_REQUEST_FLAGS = 0x301 // NLM_F_REQUEST, NLM_F_DUMP
 const ADDRESS_FAMILIES = { ipv4: 2, ipv6: 10 }
 const IPPROTO_TCP = 6
 const ONLY_ESTABLISHED = 1 << 1
-const [REQUEST_ID_OFFSET, ANSWER_ID_OFFSET, ID_BYTES] = [24, 20, 48]
+const REQUEST_ID_OFFSET = 24
+const ANSWER_ID_OFFSET = 20
+const ID_BYTES = 48
 
 export interface BoundConnection extends TcpConnection {
   /** The index of the interface or VRF to which the socket is bound, or 0 for none. */

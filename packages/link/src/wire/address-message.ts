@@ -91,7 +91,8 @@ export function decodeGateways(b: Uint8Array): readonly GatewayMessage[] | undef
   const table = u32Attribute(attributes.get(RTA_TABLE)) ?? u8(b, 4)
   const metric = u32Attribute(attributes.get(RTA_PRIORITY)) ?? 0
   const decodeHop = (gateway: Uint8Array = new Uint8Array(), index: Uint8Array | undefined, flags: number) => {
-    const [ip, linkIndex] = [ipFromBytes(gateway), u32Attribute(index)]
+    const ip = ipFromBytes(gateway)
+    const linkIndex = u32Attribute(index)
     const isGeneral = u8(b, 2) === 0 && u8(b, 3) === 0 && (flags & RTNH_F_DEAD) === 0
     return ip === undefined || linkIndex === undefined ? [] : [{ linkIndex, ip, table, metric, isGeneral }]
   }
@@ -114,11 +115,16 @@ export function decodeGateways(b: Uint8Array): readonly GatewayMessage[] | undef
  * link-local subnet, which every link has.
  */
 export function decodeSubnet(b: Uint8Array): AddressMessage | undefined {
-  const [prefixLength, table, protocol, type, flags] = [u8(b, 1), u8(b, 4), u8(b, 5), u8(b, 7), u8(b, 8)]
+  const prefixLength = u8(b, 1)
+  const table = u8(b, 4)
+  const protocol = u8(b, 5)
+  const type = u8(b, 7)
+  const flags = u8(b, 8)
   const isUsed = table === RT_TABLE_MAIN && type === RTN_UNICAST && (flags & RTNH_F_DEAD) === 0
   const attributes = isUsed && LOCAL_PROTOCOLS.includes(protocol) ? decodeAttributes(b, ROUTE_HEADER_BYTES) : undefined
   if (attributes === undefined || attributes.has(RTA_GATEWAY) || attributes.has(RTA_VIA)) return undefined
-  const [ip, linkIndex] = [ipFromBytes(attributes.get(RTA_DST) ?? new Uint8Array()), u32Attribute(attributes.get(RTA_OIF))]
+  const ip = ipFromBytes(attributes.get(RTA_DST) ?? new Uint8Array())
+  const linkIndex = u32Attribute(attributes.get(RTA_OIF))
   if (ip === undefined || linkIndex === undefined || prefixLength === BITS[familyOf(ip)] || ip.startsWith('fe80:'))
     return undefined
   return { linkIndex, ip, prefixLength }
