@@ -1,7 +1,7 @@
 import { type Effect, latestDue, nextDue, type Swim, type SwimEvent, step } from '../rules/index.ts'
 import type { Clock } from './clock.ts'
 
-/** An event without its time, which the engine adds. */
+/** An event without its time, which the engine adds. The conditional type applies `Omit` to each member of the union. */
 export type UntimedEvent = SwimEvent extends infer E ? (E extends SwimEvent ? Omit<E, 'now'> : never) : never
 
 const NOT_DUE = Number.POSITIVE_INFINITY

@@ -31,6 +31,7 @@ interface Key {
   isAlias: boolean
   /** When a newer key replaced this one. It is undefined for the newest key and its aliases. */
   replacedAt: number | undefined
+  /** When any peer last sent a message with this key. */
   heardAt: number
 }
 
@@ -72,6 +73,7 @@ export class Keyring {
       key.replacedAt = undefined
       key.isAlias = key !== added[0]
     }
+    // The limit assumes that each older key has as many aliases as the new one.
     this.#keys = [...new Set([...added, ...this.#keys])].slice(0, MAX_KEYS * added.length)
   }
 
@@ -82,6 +84,7 @@ export class Keyring {
 
   /** Records that a message from this address was sealed with this key. */
   heard(address: string, bytes: Uint8Array): void {
+    // Comparing by identity is enough, because `Sealing.opened` reports one of this keyring's own arrays.
     const key = this.#keys.find((installed) => installed.bytes === bytes)
     if (key === undefined) return
     key.heardAt = this.#clock.now()
@@ -128,6 +131,7 @@ export class Keyring {
   }
 
   #forgetUnusedKeys(now: number): void {
+    // Replaced keys are at the end of the list. If the last key is current, there is nothing to forget.
     if (this.#keys.at(-1)?.replacedAt === undefined || now < this.#forgetAt) return
     this.#forgetAt = now + FORGET_EVERY_MS
     const inUse = new Set<Key>()

@@ -17,7 +17,10 @@ export interface MemoryNetwork {
 export interface MemoryNetworkInside {
   readonly bound: Map<string, TransportEvents>
   freePort(): number
-  /** Calls `arrived` after the network's latency, unless the data is lost. */
+  /**
+   * Calls `arrived` after the network's latency, unless the data is lost. `isHandshake` marks the opening of a connection. This
+   * network ignores that flag, which is meant for tests that replace `carry`.
+   */
   carry(kind: 'packet' | 'stream', from: SocketAddress, to: SocketAddress, arrived: () => void, isHandshake?: boolean): void
 }
 

@@ -9,9 +9,10 @@ export interface Hooks {
   userMessage?(payload: Uint8Array): void
   /** Messages to piggyback: each costs its length and `overhead`, together at most `room`. */
   broadcasts?(overhead: number, room: number): readonly Uint8Array[]
+  /** Returns the application's state for a push/pull. The peer gets it in `mergeRemoteState`. */
   localState?(join: boolean): Uint8Array
   mergeRemoteState?(state: Uint8Array, join: boolean): void
-  /** True excludes this node from the table. */
+  /** Return true to ignore an alive message about this member. A member that is in the table already is not removed. */
   vetoAlive?(member: Member): boolean
   /** True refuses a join, or refuses to be joined. */
   vetoMerge?(members: readonly Member[]): boolean
@@ -20,7 +21,7 @@ export interface Hooks {
    * here. Without this hook the name stays there until its node has left or is forgotten.
    */
   isFormerSelf?(there: Member): boolean
-  /** Returns bytes to attach to each ack by UDP. The prober gets them in `pingComplete`. */
+  /** Returns bytes to attach to the ack for a UDP ping. A direct prober gets them in `pingComplete`. */
   ackPayload?(): Uint8Array
   pingComplete?(member: Member, roundTripMs: number, payload: Uint8Array | null): void
   /** The member has answered a probe of this node neither directly nor through others. */

@@ -43,7 +43,7 @@ export function settingsOf(options: MemberlistOptions): Settings {
       skipInboundLabelCheck: config.skipInboundLabelCheck,
       verifyIncoming: config.gossipVerifyIncoming,
       verifyOutgoing: config.gossipVerifyOutgoing,
-      encryptionVersion: version === 1 ? 0 : 1,
+      encryptionVersion: version === 1 ? 0 : 1, // protocol 1 uses the older, padded encryption
       aead: aesGcm,
       nonce: freshNonce,
     },

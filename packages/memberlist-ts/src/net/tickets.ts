@@ -1,8 +1,8 @@
 import type { Clock } from './clock.ts'
 
 /**
- * Lets callers await a broadcast. The pure rules have no promises, so they carry a number, the ticket, and report it when the
- * broadcast has been sent often enough.
+ * Lets callers await a broadcast. The pure state machine has no promises, so it carries a number, the ticket. It reports the
+ * ticket when the broadcast ends: after the last retransmission, or because it is replaced, refused or has no receivers.
  */
 export class Tickets {
   readonly #clock: Clock

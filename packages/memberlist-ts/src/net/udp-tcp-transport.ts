@@ -55,6 +55,7 @@ function transportOn(server: Server, udp: UdpSocket, local: SocketAddress): Tran
     },
     send(to, packet, failed) {
       if (isClosed) return
+      // An IPv6 socket needs an IPv4 destination in mapped form.
       udp.send(packet, to.port, isIpv6 && !isIPv6(to.address) ? `::ffff:${to.address}` : to.address, (error) => {
         if (error !== null && !isClosed) failed(error.message)
       })

@@ -8,7 +8,7 @@ import { broadcast } from './send.ts'
 import { effectivePort, reportRefusal, type Swim, tell, viewOf } from './swim.ts'
 import { areLegalVersions } from './versions.ts'
 
-/** Returns why an alive message must be ignored, if it must. The Go library checks only the versions. */
+/** Returns why an alive message is invalid, if it is. Of these checks, the Go library makes only a looser one of the versions. */
 export function whyUnusable({ Node, Addr, Port, Meta, Incarnation, Vsn }: Alive): Refusal | undefined {
   if (!areLegalVersions(Vsn)) return 'VersionsIllegal'
   if (Node === '' || Node.length > MAX_NAME) return 'NameUnusable'

@@ -1,6 +1,6 @@
 /**
- * Lifeguard's health score of this node, from 0 (healthy) to `most` (PROTOCOL.md#health-score). It rises on signs that this node
- * is the slow one, and then lengthens its probes, so that it accuses no healthy member.
+ * Lifeguard's health score of this node, from 0 (healthy) to `most` (PROTOCOL.md#health-score). The score rises on signs that
+ * this node is the slow one. Probes then wait longer for an ack, so that fewer healthy members are accused.
  */
 export interface Awareness {
   score: number

@@ -4,24 +4,24 @@ import { UDP_BUFFER_SIZE } from '../wire/limits.ts'
 export interface Config {
   readonly protocolVersion: number // 1..5
   readonly tcpTimeout: number // for dialling, reading and writing a stream
-  readonly indirectChecks: number
-  readonly retransmitMult: number
-  readonly suspicionMult: number
-  readonly suspicionMaxTimeoutMult: number
+  readonly indirectChecks: number // how many members are asked to ping a target that has not answered
+  readonly retransmitMult: number // scales how often a broadcast is sent (timing.ts)
+  readonly suspicionMult: number // scales the shortest time from suspect to dead (timing.ts)
+  readonly suspicionMaxTimeoutMult: number // the longest such time, as a multiple of the shortest
   readonly pushPullInterval: number
   readonly probeTimeout: number
   readonly probeInterval: number
   readonly disableTcpPings: boolean
-  readonly awarenessMaxMultiplier: number
-  readonly gossipNodes: number
+  readonly awarenessMaxMultiplier: number // a bad health score stretches a probe to at most so many intervals
+  readonly gossipNodes: number // how many members get the queued broadcasts in each gossip interval
   readonly gossipInterval: number
-  readonly gossipToTheDeadTime: number
-  readonly gossipVerifyIncoming: boolean
-  readonly gossipVerifyOutgoing: boolean
+  readonly gossipToTheDeadTime: number // how long a dead node still gets gossip, and at least stays in the table
+  readonly gossipVerifyIncoming: boolean // whether a node with keys refuses plaintext
+  readonly gossipVerifyOutgoing: boolean // whether a node with keys encrypts what it sends
   readonly enableCompression: boolean
-  readonly handoffQueueDepth: number
+  readonly handoffQueueDepth: number // limits the messages that are handled from one packet (handoff.ts)
   readonly udpBufferSize: number
-  readonly deadNodeReclaimTime: number // 0: never
+  readonly deadNodeReclaimTime: number // how long a node must be dead before another address may take its name; 0: never
   readonly requireNodeNames: boolean
   readonly allowedNetworks: readonly string[] | undefined // CIDRs; undefined: all
   readonly queueCheckInterval: number // a metric in other implementations; unused here

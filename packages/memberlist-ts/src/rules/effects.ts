@@ -46,10 +46,10 @@ export type Effect =
   | {
       readonly do: 'send'
       readonly to: Endpoint
-      readonly node: NodeName // '': not known
+      readonly node: NodeName // the receiver's name, or '' if it is unknown
       readonly parts: readonly Uint8Array[]
       readonly crc: boolean
-      readonly probe: number | undefined // send the event `send-failed` with this number if it cannot be sent
+      readonly probe: number | undefined // for a probe's ping, the sequence number to report in `send-failed`
     }
   | {
       readonly do: 'stream-ping'

@@ -1,8 +1,9 @@
 import type { Ack, Alive, Dead, IndirectPing, Nack, PacketMessage, Ping, Suspect, User } from '../wire/message.ts'
 import { reportRefusal, type Swim } from './swim.ts'
 
-const MAX_PROBES = 16 // real packets have one; each needs an answer
+const MAX_PROBES = 16 // a real packet has one at most, and each ping makes this node send a packet
 
+/** A packet's messages by priority. The name comes from the Go library's handoff queues, but nothing is queued here. */
 export interface Handoff {
   readonly probes: readonly (Ping | IndirectPing | Ack | Nack)[]
   readonly alive: readonly Alive[]
@@ -10,8 +11,8 @@ export interface Handoff {
 }
 
 /**
- * The messages of one packet in their order of handling: probes first, then alive messages, then the rest. A packet can unfold into
- * thousands, so each kind has its limit.
+ * Groups a packet's messages in their order of handling: probes, alive messages, and the rest. A compressed packet can contain
+ * thousands, so each group is cut at a limit.
  */
 export function sortPacket(swim: Swim, messages: readonly PacketMessage[]): Handoff {
   const probes: (Ping | IndirectPing | Ack | Nack)[] = []

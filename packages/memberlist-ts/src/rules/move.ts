@@ -1,6 +1,6 @@
 /**
- * Lets this node change its address, which the Go library does not support. There a name belongs to its address until the node
- * has left or is forgotten, and an alive message from another address is a conflict.
+ * Lets this node change its address, which the Go library does not support. By default a name belongs to its address there until
+ * the node has left or is forgotten, and an alive message from another address is a conflict.
  *
  * But a node that has left may return at any address. So a member that knows us at a former address gets three entries about us
  * in one push/pull: alive at the old address, left at the old address, and alive at the new one. It accepts each in turn, and no
@@ -48,5 +48,6 @@ export function leaveEntriesFor(swim: Swim, former: PushPullNode): readonly Push
 /** Raises our incarnation above that of the entries for our former address, so that our present entry wins. */
 export function supersedeFormerSelf(swim: Swim, former: PushPullNode): void {
   const us = swim.table.get(swim.name)
+  // `leaveEntriesFor` uses the former incarnation plus 1, so the present entry needs at least plus 2.
   if (us !== undefined && us.incarnation < former.Incarnation + 2) us.incarnation = nextIncarnation(swim, former.Incarnation + 1)
 }

@@ -22,6 +22,6 @@ export function isInside(networks: readonly Network[], addr: Uint8Array): boolea
 function sharesBits(a: Uint8Array, b: Uint8Array, bits: number): boolean {
   const whole = bits >> 3
   for (let i = 0; i < whole; i++) if (a[i] !== b[i]) return false
-  const mask = (0xff00 >> (bits & 7)) & 0xff
+  const mask = (0xff00 >> (bits & 7)) & 0xff // the prefix's bits in the next byte: 0xf0 for a /20
   return mask === 0 || ((a[whole] ?? 0) & mask) === ((b[whole] ?? 0) & mask)
 }

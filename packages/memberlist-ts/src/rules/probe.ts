@@ -60,7 +60,7 @@ export function onAck(swim: Swim, { SeqNo, Payload }: Ack, now: number): void {
   if (probe?.seqNo !== SeqNo) return
   swim.probe = undefined
   changeScore(swim.awareness, -1)
-  if (probe.asked) return
+  if (probe.asked) return // the ack may be relayed, so its delay is no round-trip time
   swim.effects.push({ do: 'ping-complete', node: probe.target, roundTrip: now - probe.sentAt, payload: Payload })
 }
 

@@ -66,7 +66,10 @@ function whyIgnored(entry: PushPullNode): Refusal | undefined {
   return state === 'alive' ? whyUnusable(aliveFrom(entry)) : undefined
 }
 
-/** Applies one entry. "Dead" is only the peer's opinion and starts a suspicion, whereas "left" goes back to the node itself. */
+/**
+ * Applies one entry. "Dead" is only another node's verdict, so it starts a suspicion that the accused can refute. "Left" was
+ * announced by the leaving node itself, so it applies at once.
+ */
 function merge(swim: Swim, entry: PushPullNode, now: number): void {
   const { Name: Node, Incarnation } = entry
   const state = stateOf(entry)

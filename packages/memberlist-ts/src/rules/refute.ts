@@ -1,3 +1,7 @@
+/**
+ * An incarnation is the version number of a node's record, and only that node raises it. A node that is suspected at incarnation 4
+ * refutes that by announcing itself alive at 5.
+ */
 import type { Alive } from '../wire/message.ts'
 import { changeScore } from './awareness.ts'
 import type { NodeRecord } from './node-table.ts'

@@ -44,8 +44,8 @@ export function nextDue(swim: Swim): number {
 }
 
 /**
- * Returns how late `runDue` may be called. Gossip with nothing to send may wait, to share a wake-up with another timer. It may
- * not during a suspicion, because `step` would take the delay for a pause and prolong the suspicion.
+ * Returns the latest time for calling `runDue`. An idle gossip tick may wait, to share a wake-up with another timer. During a
+ * suspicion no tick may wait, because `step` would take the delay for a pause and prolong the suspicion.
  */
 export function latestDue(swim: Swim): number {
   const { queue, suspicions, hooks, config, gossipAt } = swim

@@ -31,7 +31,8 @@ export type SwimEvent = { readonly now: number } & (
 /** Takes one event and returns its effects, in order. */
 export function step(swim: Swim, event: SwimEvent): readonly Effect[] {
   swim.effects = []
-  // An overdue event means that this process was paused. The pause must not count against the suspects.
+  // An overdue timer means that this process was paused or busy. That time must not count against the suspects. Starting from
+  // `steppedAt` keeps several events from adding the same delay again.
   if (swim.suspicions.size > 0) {
     const lateMs = event.now - Math.max(nextDue(swim), swim.steppedAt)
     if (lateMs > 0) for (const suspicion of swim.suspicions.values()) prolong(suspicion, lateMs)

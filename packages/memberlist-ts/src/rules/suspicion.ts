@@ -28,7 +28,8 @@ export function prolong(suspicion: Suspicion, lateMs: number): void {
 }
 
 /**
- * Counts a further accuser, which moves the deadline closer, perhaps into the past. Returns false if it is known or not needed.
+ * Counts a further accuser, which moves the deadline closer, perhaps into the past. Returns false if that accuser was counted
+ * before, or if there are `k` confirmations already.
  */
 export function confirm(suspicion: Suspicion, from: NodeName): boolean {
   const { accusers, k, min, max, since } = suspicion

@@ -39,10 +39,10 @@ export interface Probe {
   readonly sentAt: number
   readonly helpAt: number // without an ack by then, other members are asked to ping
   endAt: number
-  asked: boolean // whether they have been asked
-  expectedNacks: number
+  asked: boolean // whether other members have been asked to ping
+  expectedNacks: number // how many of the asked members support nacks
   nacks: number
-  streamAnswered: boolean
+  streamAnswered: boolean // whether the target has answered the TCP ping
 }
 
 /** A ping that this node has sent for another node. `to` and `node` name that requester. */
@@ -120,6 +120,7 @@ export function viewOf({ name, addr, port, meta, vsn, incarnation, state }: Node
   return { name, addr, port, meta, vsn, incarnation, state }
 }
 
+/** Reports a membership event to the application's listeners. */
 export function tell(swim: Swim, event: 'join' | 'leave' | 'update' | 'accused', node: NodeRecord): void {
   swim.effects.push({ do: 'tell', event, node: viewOf(node) })
 }

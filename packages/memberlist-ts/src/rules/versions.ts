@@ -4,7 +4,10 @@ export interface Versioned {
   readonly alive: boolean
 }
 
-/** Checks version bytes. Unlike the Go library it demands exactly six, because others crash some peers and fail every merge. */
+/**
+ * Checks version bytes. Unlike the Go library it demands exactly six: one to five bytes crash some peers, and a member without
+ * any makes their later merges fail.
+ */
 export function areLegalVersions(vsn: Uint8Array): boolean {
   const [pmin = 0, pmax = 0] = vsn
   return vsn.length === 6 && pmin >= 1 && pmax >= 1 && pmin <= pmax

@@ -23,7 +23,7 @@ const real = (transport: (name: string) => boolean) => {
 export const packets = real((transport) => transport === 'udp')
 export const streams = real((transport) => transport !== 'udp')
 
-/** A few bytes that unfold into a megabyte, and into more than that. */
+/** A short compressed message that expands to a user message of `size` bytes. */
 const bomb = (size: number): Uint8Array => encodeCompress(Uint8Array.of(8, ...new Uint8Array(size)))
 const bombs = [
   bomb(100_000),
@@ -58,7 +58,7 @@ export function hostileBytes(honest: readonly Uint8Array[], random: () => number
     }
     return b
   }
-  /** With a valid checksum, which would stop all the others. */
+  /** Strips the checksum header, because a mismatch would keep the mutated bytes from reaching the other decoders. */
   const inner = (b: Uint8Array) => (b[0] === 12 && b.length > 6 ? b.subarray(5) : b)
   const cut = () => {
     const b = copy()

@@ -30,7 +30,7 @@ export function splitCompound(b: Uint8Array): Compound | Drop<PacketDrop> {
   return { parts, truncated: false }
 }
 
-/** Throws RangeError for parts that no peer could split again: more than 127 of them, or one longer than 65,535 bytes. */
+/** Throws RangeError for more than 127 parts, which old peers split wrongly, or for a part longer than 65,535 bytes. */
 export function joinCompound(parts: readonly Uint8Array[]): Uint8Array {
   if (parts.length > MAX_PARTS_SENT) throw new RangeError(`a compound of ${parts.length} parts`)
   let at = COMPOUND_HEADER + PART_OVERHEAD * parts.length

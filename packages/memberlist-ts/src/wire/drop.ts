@@ -1,6 +1,4 @@
-/**
- * Why bytes were dropped. Log field, metric label and tests share this value; each has its row in PROTOCOL.md#hostile-input.
- */
+/** The reasons for which the decoders drop input (PROTOCOL.md#hostile-input). Applications see these strings, as in `onDrop`. */
 
 export type MsgpackDrop =
   | 'gossip-msgpack-truncated'

@@ -109,7 +109,7 @@ export function lzwEncode(b: Uint8Array): Uint8Array {
     const next = b[at]
     if (next !== undefined) {
       const key = (current << 8) | next
-      let slot = (imul(key, GOLDEN) >>> 19) & mask
+      let slot = (imul(key, GOLDEN) >>> 19) & mask // the hash's top 13 bits, enough for the largest map
       let entry = slots[slot] ?? 0
       while (entry !== 0 && entry >>> LAST_WIDTH !== key) {
         slot = (slot + 1) & mask

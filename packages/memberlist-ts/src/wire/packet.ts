@@ -52,6 +52,7 @@ function decrypt(b: Uint8Array, sealing: Sealing): Uint8Array | Drop<PacketDrop>
   if (sealing.keys.length === 0 || b.length === 0) return b
   const plain = openSealed(b, sealing.label, sealing)
   if (!('drop' in plain) || sealing.verifyIncoming) return plain
+  // These two faults are found after a key has decrypted the packet, so it cannot be plaintext.
   return plain.drop === 'gossip-padding-bad' || plain.drop === 'gossip-plaintext-empty' ? plain : b
 }
 

@@ -22,7 +22,7 @@ const REQUEST_TYPES: readonly StreamMessage['type'][] = ['ping', 'pushPull', 'us
 const RESPONSE_TYPES: readonly StreamMessage['type'][] = ['ack', 'pushPull', 'err']
 
 export type DecodedStream =
-  /** At least `atLeast` bytes are needed. Pass `resume` back then, so that nothing is read twice. */
+  /** At least `atLeast` bytes are needed. Pass `resume` back then, so that complete push/pull entries are not scanned again. */
   | { readonly more: true; readonly atLeast: number; readonly resume: StreamPlace | undefined }
   /** The message is complete, and took the first `length` bytes of the buffer. */
   | { readonly message: StreamMessage; readonly length: number }
@@ -53,6 +53,7 @@ export function decodeStream(buffered: Uint8Array, sealing: Sealing, { accepting
   if (sealing.keys.length > 0 && sealing.verifyIncoming) return refuse('gossip-stream-not-encrypted')
   const found = findStreamEnd(b, start, resume)
   if ('more' in found) return found
+  // Like the Go library, this answers broken compression with an err message, and closes silently on a broken body.
   if ('drop' in found) return type === COMPRESS ? refuse(found.drop) : { drop: found.drop, reply: 'close' }
   return finish(b.subarray(start, found.end), found.end)
 
@@ -83,8 +84,8 @@ function openFrame(b: Uint8Array, start: number, sealing: Sealing): Frame {
 }
 
 /**
- * All bytes of one direction of a connection. A stream is compressed even if that makes it longer. Throws RangeError for a message that no
- * peer would accept: more than 20 MiB.
+ * Encodes a request or a response. With `compress` it is compressed even if that makes it longer. Throws RangeError above about
+ * 20 MiB (PROTOCOL.md#limits).
  */
 export function encodeStream(
   m: StreamMessage,

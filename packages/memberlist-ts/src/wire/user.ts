@@ -1,5 +1,5 @@
 /**
- * User message, types 8: bytes of the application on top.
+ * User message, type 8: bytes of the application on top.
  *
  *     0    1                    in a packet: to the end of the message
  *     | 08 | bytes |
