@@ -69,6 +69,7 @@ export class BgpCluster {
     return this.#router
   }
 
+  /** Kills the router, and removes the routes and next hops that it leaves in the kernel. */
   async stopRouter(): Promise<void> {
     await this.#router?.program.kill()
     ipBatch(this.lan.router.ns, ['nexthop flush'])

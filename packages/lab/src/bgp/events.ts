@@ -12,6 +12,7 @@ const FLOWS = join(import.meta.dirname, `flows${extname(import.meta.filename)}`)
 /** A kubelet takes about this long from a pod's deletion to SIGTERM. */
 const KUBELET_MS = 1_000
 
+/** Sends UDP traffic to the Service from behind the router while `event` runs, and returns the counts. */
 export async function flowsDuring({ lan, lifetime }: BgpCluster, event: () => Promise<unknown>): Promise<Flows> {
   const meter = start({ name: 'flows', host: lan.far, urgent: true, ...nodeProgram(FLOWS, [WEB_IP, String(UDP_PORT)]) }, lifetime)
   try {

@@ -28,6 +28,7 @@ const sockets = Array.from({ length: 64 }, () =>
 let sent = 0
 const begun = performance.now()
 const sending = setInterval(() => {
+  // One datagram is due for each elapsed millisecond, so a late timer catches up.
   for (const now = performance.now(); sent < now - begun; sent++) {
     unansweredSentAt.set(sent, now)
     sockets[sent % sockets.length]?.send(String(sent), Number(port), address, () => {})

@@ -27,6 +27,7 @@ export class Racks {
   constructor(cluster: BgpCluster) {
     const { switchNs, client, watcher, nodes } = cluster.lan
     this.#cluster = cluster
+    // A rack is named after its routing daemon. The LAN's client and watcher hosts are reused as the two routers.
     this.#hosts = { bird: client, frr: watcher }
     for (const rack of KINDS) {
       ipBatch(switchNs, [`link add rack-${rack} up type bridge forward_delay 0 mcast_snooping 0`])
@@ -50,6 +51,7 @@ export class Racks {
     const ip = addressIn(rack, node)
     this.plug(node, rack, 'eth1', ip)
     ipBatch(node.ns, [`route add default via ${gatewayOf(rack)} metric 100`])
+    // Only the Node gets the rack's address. The speaker's Pod keeps its address on the management network.
     const [object = {}] = nodeObjects({ ...node, ip })
     this.#cluster.write(node.name, [object, ...nodeObjects(node).slice(1)])
   }

@@ -94,6 +94,7 @@ protocol bgp tor {
 export async function readBirdRoutes({ folder }: Router): Promise<ReadonlyMap<string, readonly ShownPath[]>> {
   const args = ['-s', join(folder, 'bird.ctl'), 'show route all']
   const { stdout } = await promisify(execFile)('birdc', args, { env: SYSTEM_ENV, timeout: 30_000 })
+  // Splits before each line that begins with a prefix. The first piece is birdc's greeting.
   const [, ...routes] = stdout.split(/^(?=\S+\/\d+ )/m)
   return new Map(routes.map((text) => [text.slice(0, text.indexOf(' ')), text.split('BGP.origin').slice(1).map(readBirdPath)]))
 }
@@ -105,6 +106,7 @@ function readBirdPath(text: string): ShownPath {
     asPath: field('as_path'),
     med: Number.parseInt(field('med'), 10),
     localPref: Number(field('local_pref')),
+    // BIRD prints a community as (64512,1), which becomes 64512:1.
     communities: `${field('community')} ${field('large_community')}`.replaceAll(/, ?/g, ':').replaceAll(/[()]/g, '').trim(),
   }
 }

@@ -13,11 +13,13 @@ import { dice } from '../sim/dice.ts'
 
 const [script = '', count] = process.argv.slice(2)
 const KEEPALIVE = encodeMessage({ type: 'keepalive' })
+/** An OPEN and a KEEPALIVE, which together establish the session. */
 const GREETING = Buffer.concat([encodeMessage({ ...ROUTER_OPEN, as: 64_502, holdSeconds: 90 }), KEEPALIVE])
 const REFRESH = encodeMessage({ type: 'routeRefresh', family: 'ipv4' })
 const print = (msg: string, fields: object = {}) => console.log(JSON.stringify({ msg, ...fields }))
 const random = dice(1)
 const below = (limit: number) => Math.floor(random() * limit)
+/** The script's progress across connections. It counts messages or connections, depending on the script. */
 let done = 0
 
 function onMessage(socket: Socket, handle: (message: Message) => void): void {
@@ -36,6 +38,7 @@ function sendAndProbe(socket: Socket, bytes: readonly Uint8Array[], fields: obje
   socket.end(Buffer.concat([...bytes, GREETING]))
 }
 
+/** Returns a test vector with one random byte replaced. Of the 16-byte marker, only the last byte can be hit. */
 function mutateMessage(): Uint8Array {
   const bytes = Uint8Array.from(VECTORS[below(VECTORS.length)]?.bytes ?? [])
   bytes[15 + below(bytes.length - 15)] = below(256)
@@ -62,6 +65,7 @@ const SCRIPTS: Readonly<Record<string, (socket: Socket) => void>> = {
     const messages = [mutateMessage()]
     while ('announced' in decodeMessage(messages.at(-1) ?? KEEPALIVE)) messages.push(mutateMessage())
     done += messages.length
+    // Byte 18 is the message type. A mutated OPEN (type 1) takes the place of the greeting.
     sendAndProbe(socket, messages[0]?.[18] === 1 ? messages : [GREETING, ...messages], {})
   },
   /** Sends COUNT routes on the first connection, each in its own UPDATE. */
@@ -70,6 +74,7 @@ const SCRIPTS: Readonly<Record<string, (socket: Socket) => void>> = {
       VECTORS.find(({ meaning }) => meaning === 'UPDATE announces 198.51.100.7/32 via 192.0.2.102')?.bytes ?? KEEPALIVE
     if (done++ > 0) return
     const table = Buffer.alloc(update.length * Number(count), update)
+    // Each UPDATE ends with its /32 prefix, which is overwritten with 10.0.0.1, 10.0.0.2 and so on.
     for (let i = 1; i <= Number(count); i++) table.writeUInt32BE(0x0a00_0000 + i, i * update.length - 4)
     sendAndProbe(socket, [GREETING, table], {})
   },

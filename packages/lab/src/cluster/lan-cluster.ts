@@ -52,7 +52,7 @@ export interface LanCluster {
   readonly address: string
   /** Applies `change` to a manifest's original text, and writes the result. Without `change` it restores the original. */
   edit(name: string, change?: (text: string) => string): void
-  /** Returns the node with the address and port that it gossips on. With `twoNetworks` those are not on the LAN. */
+  /** Returns the node with the IP, MAC and switch port that it gossips through. With `twoNetworks` those are not on the LAN. */
   member(node: Host): Host
   speaker(node: Host): Program
   /**
@@ -112,6 +112,7 @@ export async function openLanCluster(options: LanClusterOptions): Promise<LanClu
     async startController(dist = defaultDist) {
       await controller?.stop()
       controller = programs.controller({ ns: lan.switchNs }, [], dist)
+      // The first controller allocates the IP, and a restarted one finds it assigned.
       const what = address === '' ? 'ip allocated' : 'ip kept'
       const { fields } = await controller.log.message(what, { within: READY_WITHIN_MS }, (f) => f.service === WEB)
       address = String(Array.isArray(fields.ips) ? fields.ips[0] : '')

@@ -111,6 +111,7 @@ function configOf({ host, image, command, env, user, capabilities, folder }: Con
         { type: 'network', path: `/run/netns/${host.ns}` },
       ],
       readonlyPaths: ['/proc/bus', '/proc/fs', '/proc/irq', '/proc/sys', '/proc/sysrq-trigger'],
+      // A string is the reason why this machine has no profile. The container then runs without seccomp.
       ...(typeof seccomp === 'string' ? {} : { seccomp }),
     },
   }

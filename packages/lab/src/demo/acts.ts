@@ -35,6 +35,7 @@ export interface RunningSpeakers {
 
 export interface OwnerResult {
   readonly owner: LanMachine
+  /** The reason that the owner has logged for announcing, such as BetterCandidate. */
   readonly because: string
   readonly others: readonly { readonly node: string; readonly why: string }[]
 }

@@ -5,7 +5,7 @@ import type { StageWatch } from './stage.ts'
 /** How long two machines may answer for a moving address. Longer is a fault. */
 const MAX_CONFLICT_MS = 2_000
 
-/** The longest time with two answering machines; 0 if there was always one. */
+/** Returns the longest time in ms during which two machines claimed the IP, or 0 without an overlap. */
 export const longestConflict = (records: readonly ArpRecord[], ip: string): number =>
   Math.max(0, ...conflicts(records, ip).map(({ from, until }) => until - from))
 

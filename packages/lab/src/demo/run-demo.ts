@@ -24,6 +24,7 @@ export async function runDemo(command: string, build: () => Promise<void>): Prom
     ;(args.code === 0 ? console.log : console.error)(args.print)
     return args.code
   }
+  // With --ui this function runs in two processes (page.ts). The first builds and starts the web UI, and the second plays.
   if (args.ui !== undefined)
     return findSharedHome() === undefined ? await startWithPage(args.ui, build) : await perform(args, async () => {})
   const why = args.simulated ? 'You asked for it with --simulated.' : whyNoNamespaces()
@@ -55,7 +56,7 @@ function whyNoNamespaces(): string | undefined {
   return privileges.kind === 'none' ? `Use sudo, or --privileged for a container, because ${privileges.why}.` : undefined
 }
 
-/** Plays on a LAN of namespaces, or in memory if that is not possible. */
+/** Plays the demo, and returns its exit code. It runs in memory if `whySimulated` gives a reason, and otherwise in namespaces. */
 async function perform(
   { nodes, keep, json, bgp, ui }: DemoArguments,
   build: () => Promise<void>,
@@ -97,7 +98,7 @@ async function perform(
 
 function stayUp(clientShell: string): Promise<never> {
   complain(`\nThe LAN stays up until Ctrl-C. The client: ${clientShell}`)
-  return new Promise(() => setInterval(() => {}, 60_000))
+  return new Promise(() => setInterval(() => {}, 60_000)) // the timer keeps the process alive
 }
 
 /** Describes this machine and its load, so that a reader can judge the measured figures. */

@@ -8,6 +8,7 @@ import type { ArpRecord } from '../judges/history.ts'
 
 export const ARP_ETHERTYPE = 0x0806
 const LENGTH = 42
+/** The fixed bytes from `ethertype` to `pl`, for IPv4 over Ethernet. */
 const HEADER = [0x08, 0x06, 0, 1, 0x08, 0x00, 6, 4]
 const BROADCAST = [255, 255, 255, 255, 255, 255]
 

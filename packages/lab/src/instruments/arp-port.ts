@@ -26,7 +26,7 @@ export function linkNamed(name: string): Link {
   return aLink({ index: Number(attribute(name, 'ifindex')), name, mac, mtu: Number(attribute(name, 'mtu')) })
 }
 
-/** Opens the interface of this name. Claims have the kernel's own timestamps; our own frames are not received. */
+/** Opens the interface for ARP. `onClaim` gets each foreign frame's sender IP and MAC, with the kernel's timestamp. */
 export function openArpPort(name: string, onClaim: (claim: ArpRecord) => void): ArpPort {
   const link = linkNamed(name)
   const { mac } = link

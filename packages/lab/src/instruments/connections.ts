@@ -67,6 +67,7 @@ async function runLongConnection(): Promise<void> {
     let why: string | undefined
     while (!stopped && why === undefined) {
       why = await exchange(socket)
+      // Removes the listeners that `exchange` has left, which would pile up on this long-lived socket.
       socket
         .removeAllListeners('error')
         .removeAllListeners('close')

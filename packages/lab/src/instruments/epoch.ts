@@ -1,2 +1,5 @@
-/** Milliseconds since the epoch, with fractions, on a clock that does not jump: the same for every program of a run. */
+/**
+ * Returns milliseconds since the epoch, with fractions. The value never jumps within a process. Two processes agree unless the
+ * system's time was set between their starts.
+ */
 export const epoch = (): number => performance.timeOrigin + performance.now()

@@ -34,6 +34,7 @@ export interface Metered extends MeterResult {
   readonly unread: number
 }
 
+/** A running meter.ts, which counts lost UDP echoes. As on a stopwatch, a lap ends one measuring period and begins the next. */
 export interface Meter {
   readonly program: Program
   /** Stops sending, waits for late answers, and returns the result since the last lap. */
@@ -103,7 +104,7 @@ export async function startConnections(
 
 export interface ArpWatch {
   readonly program: Program
-  /** All records so far. Throws if the watcher missed frames or has died. */
+  /** Returns all records so far. Throws if the watcher has written to stderr, as it does when it misses frames. */
   records(): readonly Claim[]
   /** Sends requests for this address too, from now on. */
   ask(ip: string): void
@@ -205,7 +206,7 @@ export interface HttpAnswer {
   readonly micros: number
 }
 
-/** One GET on a connection of its own. Rejects without an answer. */
+/** Sends one GET on a new connection, from the host or else from our own network namespace. Rejects without an answer. */
 export async function getHttp(host: Host | undefined, url: string, lifetime: Lifetime, token?: string): Promise<HttpAnswer> {
   const args = token === undefined ? [url] : [url, token]
   const where = host === undefined ? {} : { host }

@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net'
 
-/** Connects two streams; when one ends, the other ends in the same way. */
+/** Pipes two sockets into each other. A half-close is passed on, and an error or a full close destroys the other socket. */
 export function joinBoth(near: Socket, far: Socket): void {
   for (const [from, to] of [
     [near, far],

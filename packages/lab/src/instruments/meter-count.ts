@@ -72,7 +72,7 @@ export class MeterCount {
     }
     this.#answered++
     if (this.#waiting.has(seq - 1)) this.#resumed.set(seq, at)
-    this.#resumed.delete(seq + 1)
+    this.#resumed.delete(seq + 1) // this packet was only late, so its successor's answer has ended no outage
     this.#longest = this.#longestGapUntil(at)
     this.#lastAnswer = at
     const last = this.#answerers.at(-1)

@@ -21,7 +21,7 @@ function random(): number {
   return x >>> 0
 }
 const noise = (maxLength: number) => Uint8Array.from({ length: 1 + (random() % maxLength) }, () => random() & 255)
-/** Random bytes behind a first byte that is valid in gossip, so that they get past the decoder's first check. */
+/** Random bytes behind a first byte that gossip uses as a message type or an encryption version. */
 const almostGossip = () => Uint8Array.of([0, 1, 7, 9, 10, 12, 244][random() % 7] ?? 0, ...noise(1_200))
 
 async function throwDatagrams(count: number): Promise<void> {

@@ -1,6 +1,7 @@
 /**
- * Evaluates the records of arp-watch about an address: the answering machine at each moment, times with two, times with none. The watcher
- * must send requests all the time, or silence and a second answer are not noticed. `historyOf` evaluates a whole run.
+ * Evaluates the records of instruments/arp-watch.ts: which machine answered for an IP when, and when two or none did. An ARP
+ * frame claims its sender IP for its sender MAC. The watcher must poll the IP all the time, because otherwise neither a missing
+ * answer nor a second one shows. `historyOf` evaluates a whole run.
  */
 
 /** One ARP frame with a claim of an address. */

@@ -17,6 +17,7 @@ export interface Flow {
   readonly address: string
 }
 
+/** The options of one failover measurement. */
 export interface TrialTerms {
   readonly lifetime: Lifetime
   /** The fault comes this long after all clients are served, so that the first announcements can end. */
@@ -79,6 +80,7 @@ export async function measureTable(
     return addresses.filter((address) => table.get(address) === mac).length
   }
   const knowsAll = async (): Promise<boolean> => {
+    // A datagram from the routed client to each address makes the router resolve that address.
     run('ip', ['netns', 'exec', router.client.ns, 'bash', '-c', 'for ip; do echo >/dev/udp/$ip/9; done', 'bash', ...addresses])
     return lan.nodes.reduce((sum, node) => sum + countAt(node), 0) === addresses.length
   }

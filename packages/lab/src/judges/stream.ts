@@ -83,6 +83,7 @@ export async function openStream({ lan, lifetime, address, unread }: StreamOptio
       await watch.waitFor(({ at }) => at > until, 'a claim after the run', LAST_FRAME_TIMEOUT_MS)
       const [udp, tcp] = await Promise.all([meter.stop(), connections.stop()])
       assert.ok(udp.sent > UDP_RATE && tcp.opened > TCP_RATE, 'something has to be sent')
+      // Receive buffer overflows are no loss of the network: neither the meter's, nor those on the nodes during the event.
       const lost = udp.lost - udp.unread - (await unread()) + before
       const history = historyOf(watch.records(), address, from, until)
       const cost = { udp, lost, tcp, history, ms }

@@ -90,7 +90,9 @@ export interface Result extends Score {
 export interface TakeoverRun {
   /** From the fault to the new owner's first frame, in milliseconds; undefined: no takeover within a minute. */
   readonly frame: number | undefined
-  /** From the fault to the next answered datagram; undefined if none was lost. */
+  /**
+   * Milliseconds from the fault to the answer that ended the longest outage. Undefined if there was no outage, or it did not end.
+   */
   readonly datagram: number | undefined
   readonly lost: number
   /** The longest time in which two nodes answered, while the fault lasted and after it. */

@@ -12,7 +12,7 @@ const SERVICES = {
   openbgpd: 'openbgpd',
   'openvswitch-switch': 'openvswitch-switch',
 }
-/** Another apt-get holds the lock after each boot. */
+/** apt-get is retried while another process has its lock, as is common just after a boot. */
 const MOST_TRIES = 12
 
 function runQuietly(command, ...args) {

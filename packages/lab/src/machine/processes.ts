@@ -61,8 +61,8 @@ function urgently(command: string): readonly string[] {
 }
 
 /**
- * Starts a program. setpriv, ip and chrt each replace themselves with the next command, so the pid is the program's own; the kernel kills
- * it when this process dies, for any reason.
+ * Starts a program. setpriv, ip and chrt each exec the next command, so the pid is the program's own unless `inside` forks. The
+ * kernel kills that pid when this process dies.
  */
 export function start(
   { name, host, inside: more = [], command, args, env = {}, urgent = false }: Start,
@@ -139,7 +139,7 @@ export function freeze(program: Program): () => void {
   return () => program.signal('SIGCONT')
 }
 
-/** Starts a TypeScript program of this repository under this Node, from source. */
+/** Returns the command that runs a TypeScript or JavaScript file with this process's Node. */
 export const nodeProgram = (file: string, args: readonly string[]): Pick<Start, 'command' | 'args'> => ({
   command: process.execPath,
   args: ['--disable-warning=ExperimentalWarning', file, ...args],

@@ -24,6 +24,7 @@ export function exactMegabytes({ pid }: Running, field: string): number {
 /** Seconds of CPU time so far: of the program, or of one of its threads. */
 export function cpuSeconds({ pid }: Running, thread?: string): number {
   const file = thread === undefined ? `/proc/${pid}/stat` : `/proc/${pid}/task/${thread}/stat`
+  // The split skips the pid and the name in parentheses, because the name may contain spaces.
   const fields = readFileSync(file, 'utf8').split(') ')[1]?.split(' ') ?? []
   return (Number(fields[11]) + Number(fields[12])) / TICKS_PER_SECOND // utime and stime
 }

@@ -14,6 +14,7 @@ export interface Leaf {
   readonly ns: string
   /** This client is in the VLAN of the nodes. */
   readonly neighbour: Host
+  /** This client is in the other VLAN, so the leaf routes its traffic to the nodes. */
   readonly routed: Host
 }
 
@@ -30,6 +31,7 @@ export async function buildFabric(
 ): Promise<readonly Leaf[]> {
   const leaves = racks.map((nodes, i) => addLeaf(lan, nodes, i + 1, lifetime))
   await Promise.all(leaves.map((leaf, i) => startRouter('frr', leaf, configOf(i + 1, leaves.length), lifetime)))
+  // A leaf has one forwarding entry with the all-zero MAC for each other leaf, in each of the two VNIs.
   const countFlooded = ({ ns }: Leaf): number => run('bridge', ['-n', ns, 'fdb']).split('00:00:00:00:00:00').length - 1
   const haveMet = async (): Promise<boolean> => leaves.every((leaf) => countFlooded(leaf) === 2 * (leaves.length - 1))
   await eventually('the leaves to meet', haveMet, 60_000)

@@ -63,7 +63,7 @@ export function inOwnNamespaces(privileges: Privileges): Surroundings {
     : { words: ['unshare', ...UNSHARE, ...script], env: { [INSIDE]: '1' } }
 }
 
-/** Starts this program again with the same arguments, and resolves with its exit code. Signals are forwarded. */
+/** Starts this program again with the same arguments, and resolves with its exit code. SIGTERM is forwarded. */
 export function runAgain({ words, env }: Surroundings): Promise<number> {
   const [command = '', ...args] = [...words, process.execPath, ...process.execArgv, ...process.argv.slice(1)]
   const child = spawn(command, args, { stdio: 'inherit', env: { ...SYSTEM_ENV, ...env } })

@@ -27,8 +27,8 @@ export interface LanPrefixes {
   readonly ipv4: string
   readonly ipv6: string
   /**
-   * The CIDRs for Service IPs. They lie in the LAN's subnets, so that the client resolves them by ARP or NDP. Every node accepts packets
-   * for them, but no kernel answers those requests.
+   * The CIDRs for Service IPs. Every node accepts packets for them, but no kernel answers ARP or NDP for them. Pools for layer 2
+   * lie in the LAN's subnets, and those for BGP outside.
    */
   readonly pools: readonly string[]
 }
@@ -83,8 +83,8 @@ function host(name: string, last: number, prefix: string, network: LanPrefixes):
 }
 
 /**
- * The effect of kube-proxy on a real node: every node accepts every address of the pools, and the kernel sends no ARP answers for them
- * (arp_ignore, kube-proxy's strictARP) and no requests from them (arp_announce). Only ARP and NDP decide which node gets the packets.
+ * Returns the routes by which a node accepts packets for all pool addresses, as kube-proxy does for Service IPs. SYSCTLS keeps
+ * the kernel from using them in ARP, like kube-proxy's strictARP, so the speakers decide which node gets the packets.
  */
 const standInForKubeProxy = (pools: readonly string[]) => pools.map((pool) => `route add local ${pool} dev lo`)
 

@@ -71,6 +71,7 @@ export function simFolder(clock: Clock, amend = (folded: Folded) => folded): Sim
   const state = new Map<string, PlainObject>()
   const events: RecordedEvent[] = []
   const operatorEvents: RecordOperatorEvent[] = []
+  /** The change queue of each program that has the cluster open, with that program's name. */
   const listeners = new Map<Changes, string>()
   let uids = 0
 
@@ -88,12 +89,14 @@ export function simFolder(clock: Clock, amend = (folded: Folded) => folded): Sim
     for (const [listener, writer] of listeners) if (writer === 'controller') listener.add(changes)
   }
 
+  /** Writes a state file, or deletes it if `object` is undefined, and updates the programs' view of the cluster. */
   const setState = (path: string, object: PlainObject | undefined) => {
     const before = state.get(path)
     if (object === undefined) state.delete(path)
     else state.set(path, object)
     if (!isPartOfFacts(path, 'controller')) return
     if (isSpeakerPath(path)) return setReport(path, object)
+    // After a deletion, the former content tells which Service, reservation or claim to remove.
     const view = mustRead(path, viewState(path, object ?? before ?? {}))
     if ('service' in view) changed(live.setService(view.service.key, object === undefined ? undefined : view.service))
     else if ('reservation' in view) {

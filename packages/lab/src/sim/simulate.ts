@@ -2,9 +2,9 @@
  * Simulates a whole cluster in one process. The real code of the controller and the speakers runs on a virtual clock, with the
  * switch, the gossip network and the folder of manifests in memory. A client records the ARP frames.
  *
- * No kernel or scheduler is imitated: packets take a millisecond, computing takes no time, main thread and worker are one, and
- * every program sees a change of the cluster at once. So measured times are those of the protocols alone. A partition divides the
- * gossip and leaves the LAN whole, which is the worse case because clients hear both sides.
+ * No kernel or scheduler is imitated: gossip packets take a millisecond, Ethernet frames and computing take no time, main thread
+ * and worker are one, and all programs share one view of the cluster. So measured times are those of the protocols alone. A
+ * partition divides the gossip and leaves the LAN whole, which is the worse case because clients hear both sides.
  */
 import type { ControllerMetrics } from '@clarion/controller'
 import type { Decision, Effect, ServiceKey } from '@clarion/core'
@@ -130,7 +130,9 @@ export function simulate({
   const client = simClient({ lans, mac: macOf(CLIENT.mac), ip: CLIENT.ip, clock, everyMs: askEveryMs, addresses, stopwatch })
 
   const nodes = new Map(names.map((name, i) => [name, makeNode(name, i)]))
+  /** The sides of the present partition or split. The list is empty while the network is whole. */
   let groups: readonly ReadonlySet<string>[] = []
+  /** Whether `groups` also divide the Ethernet frames (`split`), and not only the gossip (`partition`). */
   let isSplit = false
   const isTogether = (a: string, b: string) => groups.length === 0 || groups.some((group) => group.has(a) && group.has(b))
   const nodeOf = (mac: string) => [...nodes.values()].find(({ macs }) => [...macs.values()].some((own) => own === mac))?.name

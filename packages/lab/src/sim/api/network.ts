@@ -73,6 +73,10 @@ export class SimApiNetwork {
     for (const watch of this.watches) watch.end('broken')
   }
 
+  /**
+   * Carries a request to the server and its answer back, each after a delay. A watch, which is recognised by its idle timeout
+   * `watchSilence`, is served without etcd. A restart in between fails the request, even if its write was stored.
+   */
   #send(program: string, request: HttpRequest): Promise<HttpAnswer | ApiFailure> {
     const { clock, onRequest } = this.#options
     const { promise, resolve } = Promise.withResolvers<HttpAnswer | ApiFailure>()
@@ -126,7 +130,7 @@ export class SimApiNetwork {
       else stream.push(unsent.splice(0).join(''))
     }
     const enqueue = (event: PlainObject): void => {
-      if (unsent.push(toLine(event)) === 1) this.#afterDelay(flush)
+      if (unsent.push(toLine(event)) === 1) this.#afterDelay(flush) // the first event of a batch schedules the delivery
     }
     const sendBookmark = (): void => {
       enqueue({ type: 'BOOKMARK', object: { metadata: { resourceVersion: String(server.version) } } })

@@ -16,7 +16,7 @@ export type Selector = (object: PlainObject) => boolean
 export function parsePath(path: string): Target {
   const [location = '', query] = path.split('?')
   const [, root, ...rest] = location.split('/')
-  const parts = rest.slice(root === 'api' ? 1 : 2)
+  const parts = rest.slice(root === 'api' ? 1 : 2) // skips the version, and under /apis also the group
   const isNamespaced = parts[0] === 'namespaces' && parts.length > 2
   const [plural = '', name, subresource] = isNamespaced ? parts.slice(2) : parts
   return { plural, namespace: isNamespaced ? parts[1] : undefined, name, subresource, query: new URLSearchParams(query) }

@@ -139,6 +139,7 @@ export class SimApiServer {
     if (old === undefined) return failure(404, 'NotFound')
     if (method === 'GET') return { status: 200, body: old }
     const preconditions = method === 'DELETE' ? body.preconditions : body.metadata
+    // A precondition is unmet if the request names a value, and the stored object has another.
     const isUnmet = (field: string) => ![undefined, textAt(old, 'metadata', field)].includes(textAt(preconditions, field))
     if (isUnmet('resourceVersion')) return failure(409, 'Conflict')
     if (isUnmet('uid')) return method === 'DELETE' ? failure(409, 'Conflict') : UID_IS_IMMUTABLE

@@ -9,7 +9,7 @@ import type { Target } from './paths.ts'
 const CUSTOM_RESOURCES: ReadonlySet<string> = new Set(
   Object.values(KINDS).flatMap(({ apiVersion, plural }) => (/^(metallb\.io|clarion\.dev)\//.test(apiVersion) ? plural : [])),
 )
-/** The status of a claim is written together with its spec. Every other status has a subresource. */
+/** An AddressClaim's status is written together with its spec. Every other kind is treated as having a status subresource. */
 const CLAIMS = KINDS.AddressClaim.plural
 const CLUSTER_IPS: Readonly<Record<string, string>> = { IPv4: '10.96.0.10', IPv6: 'fd96::10' }
 
@@ -23,6 +23,7 @@ export function prepareForCreate({ plural }: Target, sent: PlainObject): PlainOb
 export function applyPatch(target: Target, old: PlainObject, patch: PlainObject, isStrategic: boolean): PlainObject {
   if (target.subresource === 'status') return omitEmptyMetadata(patchStatus(target, old, patch, isStrategic))
   const patched = omitEmptyMetadata(mergePatch(old, target.plural === CLAIMS ? patch : omitStatus(patch)))
+  // kube-apiserver clears the load balancer status of a Service that has another type.
   if (target.plural === 'services' && textAt(patched, 'spec', 'type') !== 'LoadBalancer')
     return mergePatch(patched, { status: { loadBalancer: { ingress: null } } })
   const generation = at(old, 'metadata', 'generation')
