@@ -57,7 +57,7 @@ export function exchange(
         cancelTimeout = clock.after(timeout.ms, onTimeout)
       }
       if (timeout.onConnected !== undefined) safely('onConnected', timeout.onConnected)
-      const reader = new StreamReader(sealing, false)
+      const reader = new StreamReader(sealing, { accepting: false })
       opened.listen({
         data: (bytes) =>
           safely('an answer', () => {

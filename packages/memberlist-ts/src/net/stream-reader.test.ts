@@ -24,7 +24,7 @@ test('a message in pieces of any size is the same message', () => {
     fc.property(makes, ({ keys, compress, size }) => {
       const sealing = sealingOf({ keys })
       const wire = encodeStream(state, sealing, { compress, dialling: true })
-      const reader = new StreamReader(sealing, true)
+      const reader = new StreamReader(sealing, { accepting: true })
       for (let i = 0; i < wire.length; i += size) {
         const read = reader.push(wire.subarray(i, i + size))
         if (i + size < wire.length) expect(read).toBeUndefined()

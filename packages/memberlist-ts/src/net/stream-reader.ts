@@ -12,7 +12,7 @@ export class StreamReader {
   #neededLength = 1
   #resume: StreamPlace | undefined
 
-  constructor(sealing: Sealing, accepting: boolean) {
+  constructor(sealing: Sealing, { accepting }: { readonly accepting: boolean }) {
     this.#sealing = sealing
     this.#accepting = accepting
   }

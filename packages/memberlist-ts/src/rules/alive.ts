@@ -17,13 +17,20 @@ export function whyUnusable({ Node, Addr, Port, Meta, Incarnation, Vsn }: Alive)
   return Incarnation === 0 ? 'IncarnationZero' : undefined
 }
 
+interface AliveOrigin {
+  /** Whether this node has made the message about itself. Such a message is adopted and not refuted. */
+  readonly isOwn: boolean
+  /** The number that `broadcast-done` reports when the broadcast ends. */
+  readonly ticket?: number
+}
+
+const FROM_PEER: AliveOrigin = { isOwn: false }
+
 /**
  * Handles an alive message (PROTOCOL.md#alive): it updates the table and passes the message on, unless that is outdated. A wrong
  * message about this node is refuted.
- * @param bootstrap this node has made the message about itself, so it is adopted and not refuted
- * @param ticket is reported by `broadcast-done` when the broadcast ends
  */
-export function onAlive(swim: Swim, message: Alive, now: number, bootstrap = false, ticket?: number): void {
+export function onAlive(swim: Swim, message: Alive, now: number, { isOwn, ticket }: AliveOrigin = FROM_PEER): void {
   const isUs = message.Node === swim.name
   if (isUs && swim.leaving) return
   const alive = { ...message, Port: effectivePort(swim, message.Port) }
@@ -51,7 +58,7 @@ export function onAlive(swim: Swim, message: Alive, now: number, bootstrap = fal
     : admission !== 'reclaim' && alive.Incarnation <= node.incarnation
   if (isOutdated) return
   swim.suspicions.delete(node.name)
-  if (isUs && !bootstrap) {
+  if (isUs && !isOwn) {
     if (alive.Incarnation !== node.incarnation || !saysTheSame(alive, node)) refute(swim, node, alive.Incarnation)
     return
   }

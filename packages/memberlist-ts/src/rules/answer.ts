@@ -3,9 +3,12 @@ import type { Endpoint } from './address.ts'
 import { sendWithGossip } from './send.ts'
 import { reportRefusal, type Swim } from './swim.ts'
 
+/** A ping without a target name is meant for whichever node receives it. */
+const isForUs = (swim: Swim, target: string): boolean => target === '' || target === swim.name
+
 /** Acks a UDP ping. A ping for another name is refused, because that node no longer has this address. */
 export function onPing(swim: Swim, ping: Ping, from: Endpoint): void {
-  if (ping.Node !== '' && ping.Node !== swim.name) {
+  if (!isForUs(swim, ping.Node)) {
     reportRefusal(swim, 'PingForAnother', ping.Node)
     return
   }
@@ -15,7 +18,7 @@ export function onPing(swim: Swim, ping: Ping, from: Endpoint): void {
 
 /** Returns the ack for a TCP ping, or undefined if the ping names another node. */
 export function answerStreamPing(swim: Swim, { Node, SeqNo }: Ping): Ack | undefined {
-  return Node === '' || Node === swim.name ? { type: 'ack', SeqNo, Payload: null } : undefined
+  return isForUs(swim, Node) ? { type: 'ack', SeqNo, Payload: null } : undefined
 }
 
 /**

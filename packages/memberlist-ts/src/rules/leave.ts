@@ -10,7 +10,7 @@ import { reportRefusal, type Swim } from './swim.ts'
 export function bootstrap(swim: Swim, now: number): void {
   const { name: Node, self, meta: Meta, vsn: Vsn } = swim
   const Incarnation = nextIncarnation(swim)
-  onAlive(swim, { type: 'alive', Incarnation, Node, Addr: self.addr, Port: self.port, Meta, Vsn }, now, true)
+  onAlive(swim, { type: 'alive', Incarnation, Node, Addr: self.addr, Port: self.port, Meta, Vsn }, now, { isOwn: true })
 }
 
 /** Broadcasts new metadata under a new incarnation. Without other members nobody would be sent it, so the ticket ends at once. */
@@ -20,7 +20,7 @@ export function updateMeta(swim: Swim, meta: Uint8Array, now: number, ticket: nu
   else if (us !== undefined && !swim.leaving) {
     swim.meta = meta
     const alive = { ...aliveMessage(us), Incarnation: nextIncarnation(swim), Meta: meta }
-    onAlive(swim, alive, now, true, ticket)
+    onAlive(swim, alive, now, { isOwn: true, ticket })
     if (hasOtherMembers(swim)) return
   }
   swim.effects.push({ do: 'broadcast-done', ticket })

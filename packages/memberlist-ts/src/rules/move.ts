@@ -12,6 +12,7 @@ import { nextIncarnation } from './refute.ts'
 import { type Swim, viewOf } from './swim.ts'
 
 const ALIVE = 0
+const SUSPECT = 1
 const LEFT = 3
 
 /** Records our new address. Nothing is broadcast, because members would take that alive message for a conflict. */
@@ -32,7 +33,7 @@ export function isFormerSelf(swim: Swim, entry: PushPullNode): boolean {
   const us = swim.table.get(swim.name)
   if (us === undefined || entry.Name !== swim.name || entry.State >= LEFT) return false
   const there = { addr: entry.Addr, port: entry.Port }
-  const state = entry.State === ALIVE ? 'alive' : entry.State === 1 ? 'suspect' : 'dead'
+  const state = entry.State === ALIVE ? 'alive' : entry.State === SUSPECT ? 'suspect' : 'dead'
   return endpointKey(there) !== endpointKey(us) && swim.hooks.isFormerSelf({ ...viewOf(us), ...there, state })
 }
 
