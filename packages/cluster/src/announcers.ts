@@ -9,6 +9,7 @@ import type { L2StatusView } from '@clarion/kinds'
 export class Announcers {
   /** The announcing nodes of each Service, sorted by name. */
   readonly byService = new Map<ServiceKey, readonly AnnouncingNode[]>()
+  /** The entries by ID: those of real objects, and those that `setUnanswered` makes up. */
   readonly #objects = new Map<string, L2StatusView>()
   readonly #idsByService = new Map<ServiceKey, readonly string[]>()
   /** For each reporting node, its reasons why Services are not announced. */
@@ -38,6 +39,7 @@ export class Announcers {
     return [...services]
   }
 
+  /** Recomputes a Service's announcers after the entry `id` has joined it, changed, or left it. */
   #rebuildService(key: ServiceKey, id: string, belongsToService: boolean): void {
     const otherIds = (this.#idsByService.get(key) ?? []).filter((objectId) => objectId !== id)
     const ids = belongsToService ? otherIds.concat(id).sort() : otherIds

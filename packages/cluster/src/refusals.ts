@@ -42,6 +42,7 @@ interface RefusedWrite extends WantedWrite {
   /** The effect, and the webhook, policy or reason that refused it. */
   readonly cause: string
   readonly group: Group
+  /** Starts the retry. */
   readonly again: () => void
   /** `#endedCount` at this write's last try. The write gets an earned turn only if another one has ended since. */
   readonly endedBefore: number
@@ -74,6 +75,7 @@ export class Refusals {
   /** The objects whose turn is running, each with the function that cancels its deadline. */
   readonly #runningTurns = new Map<string, () => void>()
   #endedCount = 0
+  /** The immediate turns that ended writes have earned, and that are not spent yet. */
   #earnedTurns = 0
   #cancelRegularTurn: (() => void) | undefined
   #isClosed = false
@@ -102,6 +104,7 @@ export class Refusals {
    */
   note(write: WantedWrite, outcome: Outcome, again: () => void): boolean {
     const existing = this.#writes.get(write.object)
+    // Any outcome other than a refusal or an outage, such as a conflict, hands the write back to its caller.
     if (!outcome.done && isRefusal(outcome)) this.add(write, outcome, again)
     else if (!outcome.done && outcome.why === 'Unavailable' && existing !== undefined) this.#enqueue({ ...existing, again })
     else this.end(write.object)
@@ -220,6 +223,7 @@ export class Refusals {
   }
 }
 
+/** The group with fewer failed turns goes first, counting up to EARLY_TURNS. Among equals, the one that is due earlier does. */
 function goesBefore(a: Group, b: Group): boolean {
   const advantage = Math.min(b.failedTurns, EARLY_TURNS) - Math.min(a.failedTurns, EARLY_TURNS)
   return advantage === 0 ? a.dueAt < b.dueAt : advantage > 0

@@ -1,4 +1,10 @@
-/** Keeps the facts of a folder up to date for a command. It takes no lock and writes nothing. */
+/**
+ * Keeps the facts (the parsed objects) of a folder of manifests up to date, for a command that keeps running. It reads the same
+ * files as the controller, but takes no lock and writes nothing.
+ *
+ * `Watches` reports touched paths, `Debouncer` batches them, `Tree` finds the files that really differ, and `FolderFacts` parses
+ * those.
+ */
 
 import type { Change, FollowedFacts } from '@clarion/cluster'
 import { systemClock } from '@clarion/program/clock'
@@ -12,6 +18,7 @@ import { Debouncer, MANIFEST_PACE, Watches } from './watches.ts'
 /** A periodic scan finds the changes that no watch has reported. */
 const RESCAN_INTERVAL_MS = 30_000
 
+/** Resolves after the first scan. `changed` gets each change, including those of that scan, and must not throw. */
 export async function followFolder(
   options: Pick<FolderOptions, 'path' | 'namespace' | 'speakerSelector'>,
   changed: (change: Change) => void,
@@ -19,7 +26,8 @@ export async function followFolder(
   const { path: root } = options
   const folder = new FolderFacts(root, manifestFilterOf(options))
   const dirtyPaths = new Debouncer(systemClock, MANIFEST_PACE, (paths) => {
-    // Scans are chained, so that they never overlap.
+    // Scans are chained, so that they never overlap. The chain needs no `catch`: an unreadable or invalid file becomes an entry
+    // of `facts.faults`, so a rejection is a bug, which ends the process as an unhandled rejection.
     lastScan = lastScan.then(() => readPaths(paths))
   })
   const watches = new Watches(
@@ -38,8 +46,10 @@ export async function followFolder(
   async function readPaths(paths: Iterable<string>): Promise<void> {
     const treeChanges = await tree.scan(paths)
     for (const change of await folder.updateManifests(treeChanges)) changed(change)
+    // State files are what the programs write under .clarion/, such as claims. `updateManifests` has not read them.
     const stateChanges = treeChanges.filter(({ path, is }) => isStateFile(path) && (is === 'changed' || is === 'gone'))
     for (const { path } of stateChanges) for (const change of await folder.readStateFile(path)) changed(change)
+    // Unreadable files are retried at their next scan, even if they look unchanged.
     for (const path of folder.unread()) tree.markDirty(path)
   }
 
@@ -49,11 +59,14 @@ export async function followFolder(
   const timer = setInterval(() => dirtyPaths.add(''), RESCAN_INTERVAL_MS)
   return {
     facts: folder.facts,
+    // These two describe watches at an API server, so they stay empty.
     unread: new Map(),
     polled: new Set(),
     close() {
       clearInterval(timer)
       folder.stop()
+      // The running scan may still watch a new directory, which would keep the process alive, so the watches close after it. The
+      // debouncer stops last, because a watch's event would restart its timer.
       void lastScan.then(() => {
         watches.close()
         dirtyPaths.stop()

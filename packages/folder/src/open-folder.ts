@@ -56,6 +56,7 @@ async function removeLeftovers(writerDirectory: string): Promise<void> {
   for (const statuses of ['servicel2statuses', 'servicebgpstatuses'])
     await rm(join(writerDirectory, statuses), { recursive: true, force: true })
   for (const entry of await readdir(writerDirectory, { recursive: true, withFileTypes: true })) {
+    // `.lock.*.tmp` is spared, because it may belong to a process that is trying to take the lock right now.
     if (entry.isFile() && /^\.(?!lock\.).*\.tmp$/.test(entry.name)) await rm(join(entry.parentPath, entry.name), { force: true })
   }
 }
@@ -118,6 +119,7 @@ async function runFolder({
     entered: (path) => watches.enter(path),
     left: (path) => watches.leave(path),
   })
+  // A new folder has no BGPPeers from before an upgrade. The empty list records that (state/dormant-peers.ts).
   if (writer === 'controller' && !hasControllerRun(root)) await writeDormantPeers([], store)
   const events = await openEvents(store)
   const writeDeps = {
@@ -141,6 +143,7 @@ async function runFolder({
       .map(({ path }) => path)
     for (let i = 0; i < paths.length && !isClosed; i += MAX_OPEN_FILES) {
       const batch = paths.slice(i, i + MAX_OPEN_FILES)
+      // `serial` keeps the read of a file from overlapping with our own edit of it.
       await Promise.all(batch.map((path) => serial.run(path, async () => changes.add(await folder.readStateFile(path)))))
     }
     for (const path of folder.unread()) tree.markDirty(path)
@@ -154,6 +157,7 @@ async function runFolder({
   async function removeOrphans(includePools: boolean): Promise<void> {
     if (includePools && folder.facts.complete) await removeOrphanPools(root, folder.facts, store)
     for (const key of folder.orphans()) {
+      // The edit may have to wait, so it checks again that the Service has not come back.
       await store.edit(serviceFile(key), () => (folder.facts.services.has(key) ? DONE : { remove: true }))
     }
   }

@@ -29,8 +29,9 @@ interface Directory {
 }
 
 /**
- * Finds the changed files below a directory, by comparing their stamps with those of the last scan. The caller decides when to
- * scan.
+ * Finds the changed files below a directory, by comparing their "stamps" (inode, size and mtime) with those of the last scan. A
+ * stamp that is marked `young` is not trusted, so its file is reported again even if the stamp is equal. The caller decides when
+ * to scan.
  */
 export class Tree {
   readonly #options: TreeOptions

@@ -144,7 +144,10 @@ export const SPEAKER_KINDS: readonly WatchedKind[] = [
   'L2Advertisement',
 ]
 
-/** Whether a program waits for this kind's first list before it starts. It does not wait for kinds on which no IP depends. */
+/**
+ * Whether a program waits for this kind's first list before it starts. IPs can be assigned without ServiceL2Status and BGP
+ * objects.
+ */
 export function isAwaited(kind: WatchedKind): boolean {
   return kind !== 'ServiceL2Status' && !isBgpKind(kind)
 }

@@ -8,6 +8,7 @@ export function printable(text: string, max: number): string {
   return truncated.replaceAll(/\p{Cc}/gu, escapeFirstChar)
 }
 
+// Captures an ANSI code for bold, dim, red, green or their resets. Otherwise it matches a control character except LF and tab.
 // biome-ignore lint/suspicious/noControlCharactersInRegex: these are the colours of the command line
 const COLOUR_OR_CONTROL = /(\u001b\[(?:1|2|22|31|32|39)m)|[^\P{Cc}\n\t]/gu
 

@@ -62,6 +62,7 @@ export function fold(manifests: ReadonlyMap<string, Manifest>, order: CreationOr
 }
 
 function byKind(objects: readonly ManifestObject[], order: CreationOrder): Omit<Folded, 'faults'> {
+  // An object that is not `dated` has no creationTimestamp, and gets one of these invented times.
   const times = order.times(objects.filter(({ kind }) => kind === 'Service' || kind === 'AddressReservation').map(({ id }) => id))
   const services = new Map<ServiceKey, { view: ServiceView; created: number }>()
   const endpoints = new Map<ServiceKey, EndpointView[]>()

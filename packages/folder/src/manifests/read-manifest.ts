@@ -52,6 +52,7 @@ export type ManifestObject = { readonly id: string; readonly line: number } & (
   | { readonly kind: 'Pod'; readonly view: SpeakerPodView | undefined }
   | {
       readonly kind: 'Secret'
+      /** The gossip key, if this is the gossip Secret. */
       readonly view: Uint8Array | undefined
       readonly password?: readonly [secret: string, PasswordRead]
     }
@@ -73,13 +74,15 @@ export interface Manifest {
 }
 
 /**
- * Reads a file's text. If it is no YAML, all `earlier` objects stay. If one object is faulty, its earlier form stays. If the faulty object
- * cannot be withUid, every earlier object that is missing now stays, because it may be that one.
+ * Parses a file's text. `earlier` is the previous result for this file, which keeps a typo from looking like a deletion. If the
+ * text is no YAML, all earlier objects stay. If one object is invalid, its earlier form stays. If even its name is unreadable,
+ * every earlier object that is missing now stays, because it may be that one.
  */
 export function readManifest(text: string, path: string, earlier: Manifest | undefined, filter: ManifestFilter): Manifest {
   return viewManifest(parseYaml(text), path, earlier, filter)
 }
 
+/** Like `readManifest`, for YAML that is parsed already. */
 export function viewManifest(parsed: ParsedYaml, path: string, earlier: Manifest | undefined, filter: ManifestFilter): Manifest {
   const before = new Map(earlier?.objects.map((object) => [object.id, object]))
   if ('problems' in parsed) {
@@ -216,6 +219,7 @@ function readKind(kind: ReadKind, value: Plain, place: Place, filter: ManifestFi
   }
 }
 
+/** Identifies an object in its file: by `Kind namespace/name` if that is readable, and by its first line. */
 interface Place {
   readonly id: string | undefined
   readonly line: number

@@ -106,6 +106,8 @@ function checkService(value: Plain, view: ServiceView, cluster: ClusterFacts | u
   const { ports, ipFamilies, ipFamilyPolicy } = parsed.object.spec
   const names = new Set(ports.map(({ name }) => name))
   const existing = cluster?.services.get(view.key)
+  // The default ServiceCIDR shows the cluster's families. If it is unknown, both are assumed, so that nothing is refused in
+  // error.
   const clusterFamilies: readonly string[] = cluster?.serviceCidrs?.get('kubernetes')?.map(({ family }) => family) ?? [
     'ipv4',
     'ipv6',
@@ -115,6 +117,7 @@ function checkService(value: Plain, view: ServiceView, cluster: ClusterFacts | u
   return [
     ...checkLabels(value, 'spec', 'selector'),
     ports.length > 1 && (names.has('') || names.size < ports.length) && 'spec.ports: each of several ports needs its own name',
+    // The view has each pair of protocol and port only once.
     view.ports.length < ports.length && 'spec.ports: a port is listed twice',
     new Set(ipFamilies).size < ipFamilies.length && 'spec.ipFamilies: a family is listed twice',
     !existing &&

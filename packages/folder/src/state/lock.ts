@@ -29,13 +29,14 @@ export async function takeLock(directory: string): Promise<Lock> {
   const path = join(directory, 'lock')
   const token = String(process.hrtime.bigint())
   const ownText = JSON.stringify({ host: hostname(), pid: process.pid, started: await processStartOf(process.pid), token })
+  // The "candidate" is our complete lock file under a temporary name. Linking it to `path` takes the lock.
   const candidatePath = join(directory, `.lock.${process.pid}.${token}.tmp`)
   await writeFile(candidatePath, ownText, { flag: 'wx' })
   try {
     let takenFrom: number | undefined
     while (!(await tryLink(candidatePath, path))) {
       const text = await readIfExists(path)
-      if (text === undefined) continue
+      if (text === undefined) continue // The holder has just released it.
       const holder = parseHolder(text)
       await refuseIfAlive(holder, path)
       if (await replaceDead(path, text, candidatePath)) {

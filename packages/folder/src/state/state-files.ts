@@ -72,6 +72,7 @@ export function isPartOfFacts(path: string, writer?: string): boolean {
   if (writer === 'controller' && SPEAKER_REPORT_PATH.test(path)) return true
   if (path === STATE || path === `${STATE}/controller`) return true
   if ([SERVICES_DIR, CLAIMS_DIR, RESERVATIONS_DIR].some((directory) => isWithin(path, directory)))
+    // The first three segments are skipped, because `.clarion` itself is a hidden name.
     return !path.split('/').slice(3).some(isHidden)
   return !path.split('/').some(isHidden)
 }

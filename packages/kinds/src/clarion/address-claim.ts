@@ -1,3 +1,7 @@
+/**
+ * The AddressClaim: its schema, its view, and the patches that change it. A claim in the phase Resting is in "cooldown": it has no
+ * holder, and keeps the IP for its former Service for a while. Backups drop the status, so the cooldown is also in an annotation.
+ */
 import {
   awaitedAfter,
   type ClaimAddress,
@@ -119,6 +123,7 @@ export function viewClaim({ metadata, spec, status }: AddressClaimObject): Claim
   const phase = isRestored && spec.holders.length === 0 ? 'Resting' : status.phase
   const savedStatus = isRestored && phase === 'Resting' ? readBackup(backup, claimStatus) : undefined
   const cooldown = phase === 'Resting' ? cooldownOf(savedStatus ?? status) : undefined
+  // The claim is incomplete if its summary for `kubectl get` is outdated, or its cooldown is not in both status and annotation.
   const lacksAllHolders = phase === 'Assigned' && spec.holders[0]?.allHolders !== holdersText(spec.holders)
   const lacksCooldownCopy = cooldown !== undefined && (isRestored || backup !== JSON.stringify(cooldownStatus(cooldown)))
   const metRequests = readMetRequests(metadata.annotations)
@@ -179,12 +184,14 @@ export function claimObject(effect: ClaimAddress, now: number): PlainObject {
 export function holdersPatch(claim: ClaimView, change: ClaimChange, now: number): PlainObject {
   const { uid, resourceVersion, cooldown } = claim
   const { pool, sharing, holders, wakes } = change
+  // `wakes` means that the change ends the cooldown. A claim that stays in cooldown just gets that written again.
   if (cooldown !== undefined && !wakes) return startCooldownPatch(claim, cooldown)
   const annotations = {
     ...(wakes && { [BACKUP]: null }),
     ...restoreNotesAfter(claim, change),
     ...requestNotesAfter(claim.holders, holders),
   }
+  // A restored claim gets its status back once it awaits no more holders from the backup.
   const startsAssignedPhase = wakes || awaitedAfter(claim, holders)?.length === 0
   return {
     metadata: { uid, resourceVersion, ...(Object.keys(annotations).length > 0 && { annotations }) },
@@ -225,7 +232,10 @@ function holderObject({ service, uid, ports, releasing }: Holder): PlainObject {
   }
 }
 
-/** Builds the merge patch that sets the phase Releasing and marks the holder, with uid and resourceVersion as preconditions. */
+/**
+ * Builds the merge patch that sets the phase Releasing, with uid and resourceVersion as preconditions. If the effect names the
+ * Service's resourceVersion (`onlyIfAt`), that is recorded in the holder.
+ */
 export function releasingPatch({ holders }: ClaimView, effect: MarkReleasing, now: number): PlainObject {
   const { claimUid, resourceVersion, onlyIfAt } = effect
   const markedHolders = onlyIfAt && holderObjects(holders.map((holder) => ({ ...holder, releasing: onlyIfAt.resourceVersion })))

@@ -47,6 +47,7 @@ export function readNetBoxReport(text: string | undefined): NetBoxReport | undef
   }
 }
 
+/** Serializes a report without its empty optional lists. An empty `seen` stays, because a missing one means the whole pool. */
 export function netBoxReportText(report: NetBoxReport): string {
   const { pool, lastPass, failure, conflictCount, conflicts, closed, seen } = report
   const time = lastPass === undefined ? undefined : new Date(lastPass).toISOString()

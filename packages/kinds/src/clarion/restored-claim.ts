@@ -6,8 +6,9 @@ import type { PlainObject } from '../plain.ts'
 import { LONGEST_ANNOTATION, readBackup } from './backup.ts'
 
 /**
- * The annotation with `ClaimView.overrides`, which `clarion restore` writes, and `ClaimView.awaited`, which the controller
- * updates whenever a restored Service takes its place in the claim.
+ * The annotation with two lists. `overrides` names the reservations that must not block the restore, and is written by `clarion
+ * restore`. `awaited` has the uids of the backup's holders that no recreated Service has replaced yet, and is updated by the
+ * controller.
  */
 export const RESTORE = 'status.clarion.dev/restore'
 /**
@@ -42,9 +43,11 @@ export function moveText({ at, to, evicts, overrides }: Move): string {
 
 /** Returns the annotations RESTORE and MOVE for a merge patch that changes a claim's holders. */
 export function restoreNotesAfter(claim: ClaimView, { holders, remainingMove: move, wakes }: ClaimChange): PlainObject {
+  // A claim that leaves its cooldown (`wakes`) had no holders, so it awaits none.
   const awaited = wakes && claim.overrides !== undefined ? [] : awaitedAfter(claim, holders)
   return {
     ...(awaited && { [RESTORE]: JSON.stringify({ claimUid: claim.uid, awaited, overrides: claim.overrides }) }),
+    // Undefined leaves the annotation as it is, and null removes it.
     ...(move !== undefined && { [MOVE]: move && moveText(move) }),
   }
 }

@@ -39,6 +39,7 @@ export function viewEndpoints({ metadata, addressType, endpoints }: EndpointSlic
     service: serviceKey(metadata.namespace, service),
     family: addressType === 'IPv4' ? 'ipv4' : addressType === 'IPv6' ? 'ipv6' : undefined,
     servingNodes: [...readyByNode.keys()],
+    // The counts are left out in the usual case of one ready endpoint per node.
     ...(readyCounts.some((count) => count !== 1) && { readyCounts }),
     servingElsewhere: serving.some(({ nodeName }) => !nodeName),
   }
@@ -68,6 +69,7 @@ export function readBackends(object: unknown): { readonly view: BackendSlice } |
   const { data, error } = backendSliceSchema.safeParse(object)
   if (data === undefined) return { invalid: z.prettifyError(error) }
   const { namespace, labels } = data.metadata
+  // A port is named like `IPv4/http`. A slice without ports counts as having one unnamed port.
   const ports = (data.ports?.length ? data.ports : [{ name: '' }]).map(({ name }) => `${data.addressType}/${name}`)
   const backends = (data.endpoints ?? []).map(({ nodeName, targetRef, conditions }) => ({
     node: nodeName,

@@ -302,6 +302,7 @@ export function assignedPatch(
   now: number,
 ): PlainObject | undefined {
   const steps: (WriteCondition | RemoveCondition)[] = []
+  // Null removes the condition, and undefined leaves it as it is.
   if (condition === null) steps.push({ do: 'remove-condition', service, uid, type: ADDRESS_ASSIGNED })
   if (condition) steps.push({ do: 'write-condition', service, uid, type: ADDRESS_ASSIGNED, ...condition })
   if (removesAnnounced) steps.push({ do: 'remove-condition', service, uid, type: ANNOUNCED })

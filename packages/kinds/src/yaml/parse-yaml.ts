@@ -167,6 +167,7 @@ function plainValue(node: Node, anchors: Map<string, Node>): PlainResult {
 
   function readMap(node: YAMLMap, depth: number, isInAlias: boolean, key: string): Plain {
     const members = new Map<string, Plain>()
+    // The keys that came from `<<`. The map may override each once, without that being a duplicate.
     const merged = new Set<string>()
     for (const pair of node.items) {
       const name = isScalar(pair.key) ? String(pair.key.value) : undefined

@@ -65,7 +65,10 @@ type MapToken = CST.BlockMap | CST.FlowCollection
 const isMapToken = (token: CST.Token | null | undefined): token is MapToken =>
   token?.type === 'block-map' || (token?.type === 'flow-collection' && token.start.source === '{')
 
-/** Returns the entry before the one that the parser reads, if it is inside the top-level `items`. */
+/**
+ * Returns the entry before the one that the parser reads, if it is inside the top-level `items`. The parser's stack then begins
+ * with the document, its top-level map, and that list.
+ */
 function lastCompleteItem([, top, list]: readonly CST.Token[]): MapToken | undefined {
   if (!isMapToken(top) || !CST.isCollection(list) || isMapToken(list as CST.Token)) return undefined
   const key = top.items.at(-1)?.key

@@ -52,7 +52,7 @@ export type ApiAnswer = { readonly ok: true; readonly body: unknown } | ApiFailu
 
 export interface WatchRequest {
   readonly path: string
-  /** Milliseconds without a byte after which an open request is given up. */
+  /** The idle timeout: the stream fails after this many milliseconds without a byte. */
   readonly silence: number
   readonly signal: AbortSignal
   /**
@@ -154,6 +154,8 @@ export class ApiClient {
 
   /** Passes each line of a streamed response to `request.line`, until the stream ends, fails, idles or is aborted. Never rejects. */
   async watch(request: WatchRequest): Promise<AnswerEnd> {
+    // When the transport changes servers, it aborts this signal. Its reason then replaces the stream's own, less telling,
+    // failure.
     const serverLeft = request.isFinite ? new AbortController().signal : this.#transport.left
     const end = await this.#stream({ ...request, signal: AbortSignal.any([request.signal, this.#closing.signal, serverLeft]) })
     return !end.ok && end.status === undefined && serverLeft.aborted ? serverLeft.reason : end
@@ -169,7 +171,7 @@ export class ApiClient {
       signal,
     })
     if (head.status === 401) this.#transport.forgetCredentials()
-    if ('ok' in head) return head
+    if ('ok' in head) return head // Only a failure has the field `ok`.
     opened()
     return readLines(head.body, line)
   }
@@ -213,6 +215,7 @@ export class ApiClient {
   }
 
   async #exchange(request: ApiRequest): Promise<ApiAnswer> {
+    // A command waits for the login before its timeout starts, because a person may have to answer a prompt.
     if (this.#options.isPatient) {
       const login = await this.#transport.awaitCredentials(this.#closing.signal)
       if ('ok' in login) return login

@@ -50,6 +50,7 @@ export function dial(server: URL, tls: Tls, clock: Clock, signal: AbortSignal): 
     cancelNextAttempt()
     cancelTimeout()
     signal.removeEventListener('abort', abort)
+    // Close all attempts but the winner. A result with the field `ok` is a failure, and has no winner.
     for (const tcp of pendingSockets) if ('ok' in result || tcp !== result.tcp) tcp.destroy()
     pendingSockets.clear()
     resolve(result)

@@ -4,7 +4,7 @@ import { at, textAt } from '@clarion/kinds'
 /** The failure of a request. */
 export interface ApiFailure {
   readonly ok: false
-  /** The HTTP status, or undefined if no response came. */
+  /** The HTTP status, or undefined if no usable response came. */
   readonly status: number | undefined
   /** The `reason` of the server's metav1.Status, or one of ours, such as Unreachable, TimedOut, Reconnected or NoCredentials. */
   readonly reason: string

@@ -1,6 +1,14 @@
 /**
- * The HTTP/1.1 client, for proxies and for servers without HTTP/2. Each open request has its own connection. There are no pings,
- * so TCP keepalive has to find a dead server.
+ * The HTTP/1.1 client: for proxies, for servers without HTTP/2, and for requests beyond HTTP/2's limit of streams. Each open request
+ * has its own connection. There are no pings, so timeouts and TCP keepalive have to find a dead server.
+ *
+ * A socket has one idle timer, which emits `timeout` on the request. It is set anew in each stage:
+ *
+ *     until the connection is ready       CONNECT_WITHIN_MS
+ *     from then on                        http.idleTimeoutMs
+ *     after a watch's response headers    http.watchIdleTimeoutMs, because a healthy watch may be quiet for minutes
+ *
+ * A deadline for the whole request is up to the caller, who aborts `http.signal`.
  */
 import { Agent as PlainAgent, request as plainRequest, type RequestOptions } from 'node:http'
 import { request, Agent as TlsAgent } from 'node:https'
@@ -68,11 +76,11 @@ export class Http1Link implements Link {
     const isTls = server.protocol === 'https:'
     const outgoing = isTls ? request(options) : plainRequest(options)
     const { promise: answer, resolve } = Promise.withResolvers<HttpAnswer | ApiFailure>()
-    // The request is destroyed without an error, so Node's option `signal` cannot be used. A socket whose response has just ended
-    // would emit that error after its listeners were removed, and crash the program.
+    // Do not replace this with Node's request option `signal`, which destroys the socket with an AbortError. If the response has
+    // just ended, the socket has no error listener any more, and that error would crash the program.
     const abort = (): void => {
       outgoing.destroy()
-      resolve(noAnswer('TimedOut', SILENT)) // While a proxy has not opened the tunnel, no event follows.
+      resolve(noAnswer('TimedOut', SILENT)) // A request that still waits for a proxy's tunnel emits no `error`.
     }
     http.signal.addEventListener('abort', abort, { once: true })
     outgoing.on('close', () => http.signal.removeEventListener('abort', abort))
@@ -80,7 +88,7 @@ export class Http1Link implements Link {
     outgoing.on('timeout', () => {
       hasTimedOut = true
       closeIdle(agent)
-      outgoing.destroy()
+      outgoing.destroy() // Before the response, this leads to the `error` handler below.
     })
     outgoing.on('socket', (socket) => {
       const startIdleTimeout = () => void socket.setTimeout(http.silence)
@@ -90,7 +98,7 @@ export class Http1Link implements Link {
     })
     outgoing.on('response', (body) => {
       const { statusCode: status = 0, headers } = body
-      // Behind a load balancer a new connection may lead to another server.
+      // Do not reuse the connection to a failing server. Behind a load balancer, a new one may reach a healthy server.
       if (status >= 500) outgoing.shouldKeepAlive = false
       if (http.watchSilence !== undefined) body.socket.setTimeout(http.watchSilence)
       resolve({
@@ -105,7 +113,8 @@ export class Http1Link implements Link {
     outgoing.on('error', (error) => {
       const message = hasTimedOut ? SILENT : connectionFault(error)
       if (hasTimedOut) return resolve(noAnswer('TimedOut', message))
-      // The server may have closed the idle connection just as we reused it. A GET is safe to send again.
+      // The server may have closed the idle connection just as we reused it. A GET is safe to send again, and the reason
+      // `Reconnected` makes the transport do so.
       const mayRetry = outgoing.reusedSocket && http.method === 'GET'
       if (mayRetry) closeIdle(agent)
       resolve(noAnswer(mayRetry ? 'Reconnected' : 'Unreachable', message))

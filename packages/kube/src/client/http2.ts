@@ -1,4 +1,8 @@
-/** One HTTP/2 connection for all watches and requests of a program. Pings show whether its server lives (RFC 9113 §6.7). */
+/**
+ * An HTTP/2 connection, which a program's watches and requests share. While a request is open, pings show whether the server
+ * lives (RFC 9113 §6.7). An unanswered ping first becomes "late", so that the transport can try another connection, and after
+ * five seconds the server counts as "silent".
+ */
 import { type ClientHttp2Session, type ClientHttp2Stream, connect, constants } from 'node:http2'
 import type { Clock } from '@clarion/program/clock'
 import type { Dialled } from './dial.ts'
@@ -36,6 +40,7 @@ export class Http2Link implements Link {
   #openStreams = 0
   /** The last stream that the server will process, according to its GOAWAY. */
   #lastStreamId = Number.POSITIVE_INFINITY
+  /** The transport has stopped using this connection. It sends no more pings, and is reset when its last stream ends. */
   #isRetired = false
   #hasAnswered = false
   #fault: Error | undefined
@@ -111,6 +116,8 @@ export class Http2Link implements Link {
       stream.on('close', () => {
         signal.removeEventListener('abort', cancel)
         this.#onStreamClosed()
+        // After a response, the promise is settled and these calls do nothing. `Reconnected` means that a connection that used to
+        // work has closed, so a new one is worth a try.
         if (signal.aborted || isSilent) resolve(noAnswer('TimedOut', SILENT))
         else if (this.#wasNotProcessed(stream)) resolve(NOT_PROCESSED)
         else resolve(noAnswer(wasInUse && !this.isOpen ? 'Reconnected' : 'Unreachable', this.#faultOf(stream)))

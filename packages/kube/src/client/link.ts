@@ -43,6 +43,7 @@ export interface Link {
   destroy(): void
 }
 
+/** The message of a timeout. */
 export const SILENT = 'nothing was heard for too long'
 
 export const NOT_SENT = noAnswer('TimedOut', 'ended before it was sent')

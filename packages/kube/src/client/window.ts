@@ -35,8 +35,8 @@ export function resizeWindow({ size, successes }: Window, { inFlight, pushedBack
 }
 
 /**
- * A task of `high` priority is the next to begin. One of `low` priority begins only while fewer than three tasks run, half of the places
- * are free and no other task waits.
+ * A task of `high` priority is the next to begin. One of `low` priority begins only while fewer than LOW_PRIORITY_SLOTS tasks
+ * run, more than half of the slots are free, and no task of a higher priority waits.
  */
 export type Priority = 'high' | 'normal' | 'low'
 

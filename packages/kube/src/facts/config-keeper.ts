@@ -33,12 +33,15 @@ export function createConfigKeeper(cluster: Cluster, clock: Clock, onDue: () => 
     const { emptied = [], absent = [] } = cluster.health?.() ?? {}
     const now = clock.now()
     kept = keepConfig(before, cluster.facts.config, {
+      // A kind is gone if the server lacks its CRD (`missing`, or `absent` for BGP), or a relist found all its objects gone
+      // (`emptied`).
       gone: new Set([...missing, ...emptied].map(({ kind }) => kind).concat(absent)),
       stale: new Set(stale.map(({ kind }) => kind)),
       now,
       services: cluster.facts.services,
     })
     cancelTimer()
+    // At each of these times, a deletion that `keepConfig` has delayed may take effect.
     const { openUntil = now, graceUntil = now, bgpDueAt = [] } = kept
     const deadlines = [openUntil, graceUntil, ...bgpDueAt].filter((time) => time > now)
     if (deadlines.length > 0) cancelTimer = clock.after(Math.min(...deadlines) - now, onDue)
@@ -53,6 +56,7 @@ export function createConfigKeeper(cluster: Cluster, clock: Clock, onDue: () => 
       kept = { objects, kept: keptKinds, openUntil: undefined, graceUntil: clock.now() } // Deletions before the start get no grace.
     },
     look(changes) {
+      // Services matter only while deleted objects are in force, because their IPs decide which of those are still needed.
       const matters = ({ kind }: Change) => kind === 'config' || kind === 'health' || (kind === 'service' && keepsObjects(kept))
       if (changes !== undefined && !changes.some(matters)) return false
       return reevaluate()

@@ -1,4 +1,7 @@
-/** A read-only watch cache for commands. It copes with limited RBAC: a kind that may be listed but not watched is polled. */
+/**
+ * A read-only watch cache for commands. It copes with limited RBAC: a kind that may be listed but not watched is polled. A kind
+ * whose requests fail, or bring no data for too long, is reported as "unread", and its last objects stay in the cache.
+ */
 
 import type { Change, FollowedFacts, Unread } from '@clarion/cluster'
 import { collectionOf, isBgpKind, OPTIONAL_KINDS, type WatchedKind } from '@clarion/kinds'
@@ -59,6 +62,7 @@ export async function followApi(
     changed({ kind: 'health' })
   }
 
+  /** Restarts the timer that reports the kind as unread. After `close`, there are no reflectors, and no timer starts. */
   function renewDeadline(kind: WatchedKind): void {
     const expire = (): void => {
       if (reflectors.get(kind)?.isAbsent === false && !unread.has(kind)) noteTrouble(kind, DEAD_WATCH)
@@ -81,8 +85,10 @@ export async function followApi(
         clock,
         random: Math.random,
         timing: TIMING,
+        // Any callback here makes the kind optional, so that a 404 counts as an empty list.
         absent: isBgpKind(kind) || OPTIONAL_KINDS.includes(kind) ? () => {} : undefined,
         mayBeForbidden: kind === 'ServiceCIDR',
+        // The reflector also calls this after a successful list, with undefined.
         onTrouble(trouble) {
           // A kind that returns needs a new deadline, also if its watch then stays silent.
           if (trouble === undefined && unread.has(kind)) renewDeadline(kind)

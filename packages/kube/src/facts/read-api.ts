@@ -49,6 +49,7 @@ function readOnce(kind: WatchedKind, facts: ApiFacts, options: ReadApiOptions): 
       clock: systemClock,
       random: Math.random,
       timing: TIMING,
+      // Any callback here makes the kind optional, so that a 404 counts as an empty list.
       absent: isBgpKind(kind) || kind === 'ServiceCIDR' ? () => {} : undefined,
       mayBeForbidden: kind === 'ServiceCIDR',
       // The reflector also calls this after a successful list, with undefined.

@@ -1,6 +1,6 @@
 /**
- * Parses objects with the details that exist at an API server but not in a folder: backup annotations, field managers, and the
- * controller's report of refused writes.
+ * Parses objects with the details that matter at an API server but not in a folder: missing backup annotations, field managers,
+ * and the controller's report of refused writes.
  */
 import type { ClaimView, ReservationView, ServiceView } from '@clarion/core'
 import {
@@ -34,6 +34,7 @@ export function readClaim(object: unknown): { readonly view: ClaimView } | { rea
   const parsed = KINDS.AddressClaim.read(object)
   if ('invalid' in parsed) return parsed
   const created = parsed.object.metadata.creationTimestamp
+  // The restore is over once recreated Services have replaced all holders from the backup.
   const awaitsNoHolder = parsed.view.awaited?.length === 0
   const isRestored = created !== undefined && !awaitsNoHolder && findSetter(object, 'spec', 'address') === 'Other'
   const view = isRestored ? { ...parsed.view, restoredAt: created } : parsed.view
@@ -54,6 +55,7 @@ export function readState(object: unknown): Projection<SpeakerReport | Controlle
   return 'invalid' in parsed ? parsed : { view: parsed.view ?? viewControllerReport(parsed.object) }
 }
 
+/** Adds the name of the program that may have removed one of our fields, so that an event can name it. */
 function withOtherWriter<V extends ServiceView | ClaimView | ReservationView>(view: V, object: unknown): V {
   const otherWriter = findOtherWriter(object)
   return otherWriter === undefined ? view : { ...view, otherWriter }

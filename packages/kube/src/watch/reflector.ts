@@ -47,7 +47,10 @@ export interface ReflectorOptions {
   readonly clock: Clock
   readonly random: () => number
   readonly timing: Timing
-  /** Called with the reason when the cache goes stale, and with undefined after each successful list or start of a watch. */
+  /**
+   * Called with the reason when the cache goes stale. Called with undefined after each successful list or start of a watch, and
+   * when an optional kind is found absent.
+   */
   readonly onTrouble: (trouble: { readonly why: StaleReason; readonly message: string } | undefined) => void
   /** If set, the kind is optional: a 404 counts as an empty list. The function is called when the kind becomes absent. */
   readonly absent?: ((failure: ApiFailure) => void) | undefined
@@ -177,6 +180,7 @@ export class Reflector {
       return ++this.#shortWatches
     }
     const isToldToWait = isLasting(failure) || (failure?.retryAfter ?? 0) > 0
+    // A starting server soon stops refusing, so the backoff that has grown during its outage starts over.
     if (isToldToWait && this.#mayBeStarting()) this.#failures = 0
     this.#failures = failure === undefined ? 0 : this.#failures + 1
     return this.#failures
@@ -268,6 +272,7 @@ export class Reflector {
     if (watchAbort.signal.aborted && eventFailure === undefined) return undefined // stopped, or a new list is needed
     const failure = eventFailure ?? (end.ok ? undefined : end)
     if (failure === undefined) return undefined
+    // 410 means that our resourceVersion is too old for the server, and the reason Timeout that it is too new.
     const isVersionUnusable = failure.status === 410 || failure.reason === 'Timeout'
     const mayHaveMissedEvents = eventFailure !== undefined && eventFailure.status !== 429
     if (isVersionUnusable || mayHaveMissedEvents) {
@@ -327,6 +332,7 @@ export class Reflector {
 
   #reportFailure(failure: ApiFailure): ApiFailure {
     const { absent, mayBeForbidden = false } = this.#options
+    // `relistNow` must not wait for a list that cannot succeed.
     if (failure.status === 404 || (failure.status === 403 && !this.#mayBeStarting())) this.#noteListed()
     // The 403 of a starting server must not wipe the cached objects of an optional kind.
     const keepsObjects = failure.status === 403 && this.#newest !== '0' && !this.#isAbsent && this.#mayBeStarting()
@@ -341,6 +347,7 @@ export class Reflector {
     const { sink, onTrouble } = this.#options
     this.#version = undefined
     if (!this.#isAbsent) {
+      // An empty list that counts as rewound removes every object, whatever its resourceVersion.
       sink.begin(true)
       sink.end('0')
       onAbsent(failure)

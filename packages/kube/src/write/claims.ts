@@ -1,4 +1,10 @@
-/** Performs the effects on AddressClaims. The result of each write goes into the cache at once, before the watch reports it. */
+/**
+ * Performs the effects on AddressClaims. The result of each write goes into the cache at once, before the watch reports it.
+ *
+ * An effect was planned from the cache, which may be stale. So it can have a precondition on a holder's Service, which a GET
+ * checks: `onlyIfGone` (it is deleted) or `onlyIfAt` (it still has this resourceVersion). In an effect's name, "rest" is the
+ * cooldown of a released IP.
+ */
 
 import { DONE, refuse } from '@clarion/cluster'
 import {
@@ -72,7 +78,8 @@ async function claimAddress(effect: ClaimAddress, deps: WriteDeps): Promise<Outc
     const existing = await deps.client.request({ method: 'GET', path: claimPath(effect.address) })
     if (!existing.ok && existing.status !== 404) return outcomeOf(existing)
     if (existing.ok) store.put(existing.body)
-    // The watch may have reported its deletion before this answer came.
+    // The watch may have reported the claim's deletion before this response came, and the cache has then ignored the `put`. An
+    // unparsable claim is missing from the cache too, but exists.
     const isGone = !existing.ok || !(deps.facts.claims.has(effect.address) || 'invalid' in KINDS.AddressClaim.read(existing.body))
     return isGone ? refuse('Conflict', `${effect.address} was claimed a moment ago`) : outcome
   })

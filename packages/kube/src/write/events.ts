@@ -11,14 +11,14 @@ const MAX_QUEUED = 10_000
 const MAX_CONCURRENT_WRITES = 4
 const BURST_TOKENS = 500
 const TOKENS_PER_SECOND = 100
-/** Repetitions of an event within this time are counted, and written together at its end. */
+/** Recurrences of an event within this time are counted, and written together at its end. */
 const MIN_UPDATE_INTERVAL_MS = 10_000
 
 export interface EventRecorderOptions {
   readonly client: Pick<ApiClient, 'request'>
   readonly clock: Clock
   readonly wallNow: () => number
-  /** The namespace in which Clarion is installed. It gets the events that are about no namespaced object. */
+  /** The namespace in which Clarion is installed. It gets the events that are about no Service, pod or Node. */
   readonly namespace: string
   readonly source: EventSource
   readonly instance: string

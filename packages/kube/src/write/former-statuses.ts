@@ -69,6 +69,7 @@ export class FormerStatuses {
       const leftovers = items.filter((item) => due.has(serviceOf(item)) && isLeftover(item))
       await Promise.all(leftovers.map((item) => remove(item, () => isLeftover(item))))
     }
+    // A Service that `note` has recorded again during these requests has another set of nodes, and stays for the next call.
     for (const [service, nodes] of due) if (this.#unlisted.get(service) === nodes) this.#unlisted.delete(service)
     return DONE
   }

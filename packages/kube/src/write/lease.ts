@@ -40,6 +40,7 @@ export function leasePort({ client, namespace, name, wallNow, onTrouble, onWrite
     const trouble = 'trouble' in result ? result.trouble : undefined
     noteRequest(trouble)
     if (request.do !== 'read') noteWrite(trouble)
+    // `lost` is about the response, not the leadership: the request may have taken effect.
     return 'trouble' in result ? { failure: 'lost' } : result
   }
 
@@ -54,6 +55,7 @@ export function leasePort({ client, namespace, name, wallNow, onTrouble, onWrite
   function readAnswer(request: LeaseRequest, answer: ApiAnswer): LeaseAnswer | { readonly trouble: string } {
     if (!answer.ok) {
       if (answer.status === 404 && request.do === 'read') return { lease: 'absent' }
+      // Somebody else has created, changed or deleted the Lease. That is a normal event of an election, and no error.
       if (answer.status === 409 || (answer.status === 404 && request.do !== 'create')) return { failure: 'refused' }
       return { trouble: answer.message }
     }

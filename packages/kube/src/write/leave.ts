@@ -50,7 +50,7 @@ export async function dropClaim(client: Pick<ApiClient, 'request'>, { address, u
   return answer.ok || answer.status === 404 ? DONE : outcomeOf(answer)
 }
 
-/** Deletes the configuration that was kept for speakers that start without one. */
+/** Deletes the ConfigMap with the copy of the configuration, which programs use if they start without the CRDs. */
 export async function dropKeptConfig(client: Pick<ApiClient, 'request'>, namespace: string): Promise<Outcome> {
   const answer = await client.request({ method: 'DELETE', path: keptConfigIn(namespace) })
   return answer.ok || answer.status === 404 ? DONE : outcomeOf(answer)

@@ -15,8 +15,8 @@ import type { WriteDeps } from './write-deps.ts'
 import { writeWithLease } from './write-deps.ts'
 
 /**
- * A speaker's pause between retries grows with the cluster, so that all speakers together retry at most 50 refused writes a
- * second.
+ * A speaker's pause between retries grows with the cluster. While all their writes stay refused, the speakers together then retry
+ * at most 50 a second.
  */
 const REFUSAL_GAP_PER_NODE_MS = 20
 
@@ -91,6 +91,9 @@ export function openWrites(options: WriterOptions, { facts, clock, random, wallN
   const refusals = new Refusals({ clock, random, log, gapMs })
   const reportQueue = new ReportQueue(clock, random, refusals)
   const follower = { client, clock, random }
+  /**
+   * A restorer watches the status objects that we have written, and has them rewritten if somebody deletes or overwrites them.
+   */
   const openRestorer = (kind: Kind, query: Readonly<Record<string, string>>) =>
     new Restorer(
       follower,
@@ -103,6 +106,7 @@ export function openWrites(options: WriterOptions, { facts, clock, random, wallN
     pools: openRestorer('IPAddressPool', {}),
     AddressReservation: openRestorer('AddressReservation', {}),
     AddressQuota: openRestorer('AddressQuota', {}),
+    // The controller has no node. It writes no such status, so these two restorers never start their watches there.
     bgp: openRestorer('ServiceBGPStatus', selectNode(node ?? '', hash)),
     l2: openRestorer('ServiceL2Status', selectNode(node ?? '', hash)),
   }

@@ -65,7 +65,7 @@ export class Repairs {
     return true
   }
 
-  /** Records a successful write. Do not call it for a failed one, whose repetition is no sign of a fight. */
+  /** Records a successful write. Do not call it for a failed one, whose retry is no sign of a fight. */
   done(write: Write): void {
     const { writes = 0, isReported = false } = this.#findEarlier(write) ?? {}
     const now = this.#clock.now()

@@ -164,7 +164,7 @@ export class Restorer {
     const kept = this.#kept.get(name)
     const repair = {
       object: name,
-      content: '',
+      content: '', // Constant, so that all repairs of this object count towards one backoff.
       again: () => this.#restore(name, writer),
       report: () => this.#reportFight(writer),
     }

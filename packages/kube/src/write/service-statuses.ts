@@ -113,7 +113,7 @@ export class ServiceStatuses<Write extends AboutService> {
     const items = await this.#list(selectNode(this.#options.node, this.#options.hash))
     if (isFailure(items)) return items
     for (const item of items) {
-      // A restarted container uses the same names, so by the time of a repetition the object may be ours.
+      // A restarted container uses the same names, so by the time of a retry the object may be ours.
       const isOurs = (name: string) => this.#written.get(serviceOf(item))?.name === name
       await this.#removeLeftover(item, async (name) => (isOurs(name) ? DONE : this.#remove(name)))
     }
@@ -145,6 +145,7 @@ export class ServiceStatuses<Write extends AboutService> {
     const cleanup = await this.begin()
     if (!cleanup.done) return cleanup
     const written = this.#written.get(effect.service)
+    // There is no object yet, or only one that a failed POST may have left. Such an object is deleted first.
     if (written?.annotations === undefined) {
       const removed = await this.#removeWritten(effect.service)
       return removed.done ? this.#create(effect) : removed
@@ -196,6 +197,7 @@ export class ServiceStatuses<Write extends AboutService> {
 
   async #setAnnotations(effect: Write, written: Written): Promise<Outcome> {
     const wanted = annotationsOf(this.#render(effect))
+    // If the status is unknown, somebody may have changed the annotations too, so they are written even if they seem unchanged.
     const isInDoubt = written.status === undefined && Object.keys(wanted).length > 0
     if (!isInDoubt && isDeepStrictEqual(wanted, written.annotations)) return DONE
     const removed = Object.fromEntries(Object.keys(written.annotations ?? {}).map((name) => [name, null]))

@@ -23,7 +23,10 @@ export interface WriteDeps {
   readonly poolRestorer: Pick<Restorer, 'keep'>
   readonly operatorRestorers: Readonly<Record<'AddressReservation' | 'AddressQuota', Restorer>>
   readonly reportQueue: ReportQueue
-  /** Serializes the edits of each address's claim, so that Services that begin to share an IP at the same time do not conflict. */
+  /**
+   * Serializes, by address, the creation of a claim and the edits of its holders, so that Services that begin to share an IP at
+   * the same time do not conflict.
+   */
   readonly claims: Serial
   readonly namespace: string
   /** Whether Services get the backup annotation. */

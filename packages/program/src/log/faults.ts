@@ -56,6 +56,7 @@ export function deduplicatingLog(log: Log, clock: Clock): Log {
   return { debug: log.debug, info: createMethod('info'), warn: createMethod('warn'), error: createMethod('error') }
 }
 
+/** A fault that lasts. Two with the same location and message count as one. */
 interface Standing {
   readonly message: string
   readonly where?: string
