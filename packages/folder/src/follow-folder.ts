@@ -17,6 +17,8 @@ import { Debouncer, MANIFEST_PACE, Watches } from './watches.ts'
 
 /** A periodic scan finds the changes that no watch has reported. */
 const RESCAN_INTERVAL_MS = 30_000
+/** Paths are relative to the folder, and scans are recursive. */
+const WHOLE_FOLDER = ''
 
 /** Resolves after the first scan. `changed` gets each change, including those of that scan, and must not throw. */
 export async function followFolder(
@@ -30,15 +32,13 @@ export async function followFolder(
     // of `facts.faults`, so a rejection is a bug, which ends the process as an unhandled rejection.
     lastScan = lastScan.then(() => readPaths(paths))
   })
-  const watches = new Watches(
-    root,
-    (path) => dirtyPaths.add(path),
-    () => {},
-  )
+  const ignoreFailedWatch = () => {} // The periodic scan covers its directory.
+  const watches = new Watches(root, (path) => dirtyPaths.add(path), ignoreFailedWatch)
+  const isReadByController = (path: string) => isPartOfFacts(path, 'controller')
   const tree = new Tree({
     root,
-    descends: (path) => isPartOfFacts(path, 'controller'),
-    wants: (path) => isYamlName(path) && isPartOfFacts(path, 'controller'),
+    descends: isReadByController,
+    wants: (path) => isYamlName(path) && isReadByController(path),
     entered: (path) => watches.enter(path),
     left: (path) => watches.leave(path),
   })
@@ -53,10 +53,9 @@ export async function followFolder(
     for (const path of folder.unread()) tree.markDirty(path)
   }
 
-  // The empty path is the root of the tree.
-  let lastScan = readPaths([''])
+  let lastScan = readPaths([WHOLE_FOLDER])
   await lastScan
-  const timer = setInterval(() => dirtyPaths.add(''), RESCAN_INTERVAL_MS)
+  const timer = setInterval(() => dirtyPaths.add(WHOLE_FOLDER), RESCAN_INTERVAL_MS)
   return {
     facts: folder.facts,
     // These two describe watches at an API server, so they stay empty.

@@ -1,6 +1,8 @@
 import { parseYaml } from '@clarion/kinds'
 import { expect, test } from '@jest/globals'
 import { LiveFacts } from './live-facts.ts'
+import { CreationOrder, fold } from './manifests/fold.ts'
+import { readManifest } from './manifests/read-manifest.ts'
 import { factsOf } from './read-folder.ts'
 import { serviceYaml } from './testing/manifests.ts'
 
@@ -36,4 +38,18 @@ test('the same faults are no change', () => {
   const facts = new LiveFacts()
   facts.setFaults([fault('YamlInvalid')])
   expect(facts.setFaults([fault('YamlInvalid')])).toEqual([])
+})
+
+test.each([
+  ['service-cidrs', '{apiVersion: networking.k8s.io/v1, kind: ServiceCIDR, metadata: {name: a}, spec: {cidrs: [10.96.0.0/16]}}'],
+  ['speakers', '{apiVersion: v1, kind: Pod, metadata: {name: a}, spec: {nodeName: n1}, status: {podIP: 192.0.2.1}}'],
+])('%s is reported when an object comes or goes, but not while it stays', (kind, manifest) => {
+  const facts = new LiveFacts()
+  const filter = { namespace: 'default', isSpeaker: () => true, hash: String }
+  const load = (text: string) =>
+    facts.setManifests(fold(new Map([['a.yaml', readManifest(text, 'a.yaml', undefined, filter)]]), new CreationOrder()))
+  load('')
+  expect(load(manifest)).toEqual([{ kind }])
+  expect(load(manifest)).toEqual([])
+  expect(load('')).toEqual([{ kind }])
 })

@@ -53,10 +53,8 @@ function findWarnings(object: Plain, kind: string): readonly string[] {
 
 /** Speakers read the password of a BGPPeer only in their own namespace, as MetalLB's do. */
 function checkSecretNamespace(peer: Plain): readonly string[] {
-  const [peerNamespace, secretNamespace] = [
-    textAt(peer, 'metadata', 'namespace'),
-    textAt(peer, 'spec', 'passwordSecret', 'namespace'),
-  ]
+  const peerNamespace = textAt(peer, 'metadata', 'namespace')
+  const secretNamespace = textAt(peer, 'spec', 'passwordSecret', 'namespace')
   return peerNamespace && secretNamespace && secretNamespace !== peerNamespace
     ? [`field spec.passwordSecret.namespace has no effect: the Secret must be in the namespace ${peerNamespace}`]
     : []

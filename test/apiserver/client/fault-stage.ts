@@ -42,7 +42,7 @@ export function faultStage(): FaultStage {
     opened = await stage.lane.open('speaker', {
       kinds: FAULTY_KINDS,
       writer: 'speaker-n1',
-      timing: { watchSeconds: 290, silence: SILENCE },
+      timing: { watchSeconds: 290, idleTimeoutMs: SILENCE },
     })
     await opened.cluster.synced
     await opened.until('everything was read', () => opened?.cluster.health?.().stale.length === 0)

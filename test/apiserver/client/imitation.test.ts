@@ -138,7 +138,11 @@ describe('a history of the simulation at a real API server', { timeout: TIMEOUT_
     const version = textAt(await lane.admin('GET', path.split('?')[0] ?? ''), 'metadata', 'resourceVersion')
     const opened = Promise.withResolvers<void>()
     const line = (text: string) => void watch.real.push(JSON.parse(text))
-    const request = { path: `${path}&resourceVersion=${version}`, silence: TIMEOUT_MS, signal: new AbortController().signal }
+    const request = {
+      path: `${path}&resourceVersion=${version}`,
+      idleTimeoutMs: TIMEOUT_MS,
+      signal: new AbortController().signal,
+    }
     await Promise.race([opened.promise, client.watch({ ...request, opened: opened.resolve, line })])
     imitation.watch(`${path}&resourceVersion=${imitation.version}`, (event) => watch.imitated.push(event))
     return watch

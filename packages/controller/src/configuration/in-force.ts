@@ -110,7 +110,7 @@ export class ConfigInForce {
     const { cluster, clock, lead, copy } = options
     this.#options = options
     this.#formerPools = new FormerPools(cluster.facts)
-    this.#keeper = createConfigKeeper(cluster, clock, () => this.#readForAnnouncing(this.#keeper.look()))
+    this.#keeper = createConfigKeeper(cluster, clock, () => this.#readForAnnouncing(this.#keeper.update()))
     this.#startFrom(copy)
     this.#listDormantPeers()
     cluster.onChange((changes) => this.#follow(changes))
@@ -130,7 +130,7 @@ export class ConfigInForce {
   /** Sets the listener for the configuration that the speakers use, and calls it at once. */
   onAnnouncing(listener: AnnouncingListener): void {
     this.#onAnnouncing = listener
-    listener(this.#keeper.now, this.#announcing, this.#formerPools.configOf)
+    listener(this.#keeper.inForce, this.#announcing, this.#formerPools.configOf)
   }
 
   /** Pauses the writes of the kept copy while a release is held or delayed, so that speakers still find the deleted pools there. */
@@ -154,7 +154,7 @@ export class ConfigInForce {
       this.#announcing = verdictOf(readConfig(copy.objects, networksIn(this.#options.cluster.facts))).taken
       this.#allocating = undefined
     }
-    this.#keeper.look()
+    this.#keeper.update()
     this.#readForAnnouncing(true)
     this.#readForAllocating(true)
   }
@@ -162,7 +162,7 @@ export class ConfigInForce {
   #follow(changes: readonly Change[]): void {
     const has = (kind: Change['kind']) => changes.some((change) => change.kind === kind)
     this.#listDormantPeers()
-    const hasNewObjects = this.#keeper.look(changes)
+    const hasNewObjects = this.#keeper.update(changes)
     if (hasNewObjects || has('node')) this.#readForAnnouncing(hasNewObjects)
     if (changes.some((change) => this.#mayChangeVerdict(change))) this.#readForAllocating(has('config'))
   }
@@ -206,14 +206,14 @@ export class ConfigInForce {
 
   /** Does the same for the objects that the speakers use, and schedules a write of the kept copy. */
   #readForAnnouncing(hasNewObjects: boolean): void {
-    const { objects } = this.#keeper.now
+    const { objects } = this.#keeper.inForce
     const verdict = verdictOf(readConfig(objects, { nodes: this.#options.cluster.facts.nodes, before: this.#announcing }))
     if (!hasNewObjects && summarize(verdict) === summarize(this.#announcingVerdict)) return
     this.#announcingVerdict = verdict
     if (this.#announcing && verdict.taken) this.#formerPools.noteChange(this.#announcing, verdict.taken)
     this.#announcing = verdict.taken ?? this.#announcing
     if (verdict.taken !== undefined && verdict.bgpFaults.length === 0) this.#validBgp = objects.bgp
-    this.#onAnnouncing(this.#keeper.now, this.#announcing, this.#formerPools.configOf)
+    this.#onAnnouncing(this.#keeper.inForce, this.#announcing, this.#formerPools.configOf)
     this.#writeCopyIn(GATHER_MS)
   }
 
@@ -230,7 +230,7 @@ export class ConfigInForce {
    */
   #writeCopy(): void {
     const { cluster, lead, perform } = this.#options
-    const { objects } = this.#keeper.now
+    const { objects } = this.#keeper.inForce
     const { taken, bgpFaults } = this.#announcingVerdict
     const hasValidPools = taken !== undefined && objects.pools.length > 0
     if (hasValidPools && bgpFaults.length === 0 && staleKinds(cluster).length === 0) this.#isCopyUnread = false

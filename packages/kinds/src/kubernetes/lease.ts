@@ -48,7 +48,9 @@ export function leaseObject(
   { namespace, name }: LeasePlace,
   now: number,
 ): PlainObject {
-  const [apiVersion, kind, time] = ['coordination.k8s.io/v1', 'Lease', microTime(now)]
+  const apiVersion = 'coordination.k8s.io/v1'
+  const kind = 'Lease'
+  const time = microTime(now)
   if (request.do === 'create') {
     const { holder, seconds } = request
     const terms = { holderIdentity: holder, leaseDurationSeconds: seconds, leaseTransitions: 0 }

@@ -85,7 +85,8 @@ export function viewSpeakerPod({ metadata, spec, status }: PodObject): SpeakerPo
   const { limits } = speaker?.resources ?? {}
   const speakerStatus = speakerAmong(status.containerStatuses ?? [])
   const stoppedBy = speakerStatus && whyStopped(speakerStatus)
-  const [cpuLimitCores, memoryLimitBytes] = [parseQuantity(limits?.cpu), parseQuantity(limits?.memory)]
+  const cpuLimitCores = parseQuantity(limits?.cpu)
+  const memoryLimitBytes = parseQuantity(limits?.memory)
   return {
     name: metadata.name,
     node: spec.nodeName,

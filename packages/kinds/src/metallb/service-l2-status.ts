@@ -43,7 +43,7 @@ export function viewL2Status({ metadata, status }: ServiceL2StatusObject): L2Sta
   const { labels, annotations } = metadata
   const unanswered = annotations[UNANSWERED]
   if (status === undefined && unanswered === undefined) return undefined
-  // An object without a status is now the report of a speaker up to 0.3, which has these three values in its metadata.
+  // From here on, an object without a status is the report of a speaker up to 0.3, with these values in its metadata.
   const node = status === undefined ? annotations[REPORTED_BY] : status.node
   const name = status === undefined ? labels['metallb.io/service-name'] : status.serviceName
   const namespace = status === undefined ? labels['metallb.io/service-namespace'] : status.serviceNamespace

@@ -38,7 +38,11 @@ export function* streamYaml(source: string, lines: LineCounter): Generator<YamlP
   for (const lexeme of new Lexer().lex(source)) {
     itemsNeedDocument ||= ANCHOR_ALIAS_OR_DIRECTIVE.test(lexeme)
     for (const token of parser.next(lexeme)) {
-      if (token.type === 'document') [objectCount, tokenCount, itemsNeedDocument] = [objectCount + 1, 0, false]
+      if (token.type === 'document') {
+        objectCount++
+        tokenCount = 0
+        itemsNeedDocument = false
+      }
       for (const document of composer.next(token)) yield { document }
     }
     const item = lastCompleteItem(parser.stack)

@@ -53,7 +53,7 @@ export type ApiAnswer = { readonly ok: true; readonly body: unknown } | ApiFailu
 export interface WatchRequest {
   readonly path: string
   /** The idle timeout: the stream fails after this many milliseconds without a byte. */
-  readonly silence: number
+  readonly idleTimeoutMs: number
   readonly signal: AbortSignal
   /**
    * The response ends by itself and cannot be resumed, like a pod's log. So it is not aborted when the watches move to another
@@ -127,11 +127,11 @@ export class ApiClient {
 
   /** Sends a request and parses the response. Never rejects. A write that got no response may still have been applied. */
   request(request: ApiRequest): Promise<ApiAnswer> {
-    return this.#options.waitsIfBusy ? this.#repeatWhileBusy(request) : this.#enqueue(request)
+    return this.#options.waitsIfBusy ? this.#retryWhileBusy(request) : this.#enqueue(request)
   }
 
-  /** The server has not processed a request that it answers with 429, so a write may be repeated too. */
-  async #repeatWhileBusy(request: ApiRequest): Promise<ApiAnswer> {
+  /** The server has not processed a request that it answers with 429, so a write may be retried too. */
+  async #retryWhileBusy(request: ApiRequest): Promise<ApiAnswer> {
     let answer = await this.#enqueue(request)
     const requestDeadline = this.#clock.now() + Math.min(MAX_BUSY_MS, request.within?.() ?? MAX_BUSY_MS)
     for (let tries = 1; !answer.ok && answer.status === 429 && !this.#closing.signal.aborted; tries++) {
@@ -161,13 +161,13 @@ export class ApiClient {
     return !end.ok && end.status === undefined && serverLeft.aborted ? serverLeft.reason : end
   }
 
-  async #stream({ path, silence, signal, opened, line }: WatchRequest): Promise<AnswerEnd> {
+  async #stream({ path, idleTimeoutMs, signal, opened, line }: WatchRequest): Promise<AnswerEnd> {
     const head = await this.#transport.send({
       method: 'GET',
       path,
       headers: {},
-      silence: Math.min(silence, IDLE_TIMEOUT_MS),
-      watchSilence: silence,
+      idleTimeoutMs: Math.min(idleTimeoutMs, IDLE_TIMEOUT_MS),
+      watchIdleTimeoutMs: idleTimeoutMs,
       signal,
     })
     if (head.status === 401) this.#transport.forgetCredentials()
@@ -266,7 +266,7 @@ function toHttpRequest(
     path: method === 'GET' ? path : `${path}${timeoutQuery}`,
     headers: body === undefined ? { 'accept-encoding': 'gzip', ...(accept && { accept }) } : { 'content-type': type },
     body: body === undefined ? undefined : toJson(body),
-    silence: IDLE_TIMEOUT_MS,
+    idleTimeoutMs: IDLE_TIMEOUT_MS,
     signal,
     checkBeforeSend,
   }

@@ -37,7 +37,8 @@ export interface Dialled {
 
 /** Resolves with the first connection that completes its handshake, or with a failure. Never rejects. */
 export function dial(server: URL, tls: Tls, clock: Clock, signal: AbortSignal): Promise<Dialled | ApiFailure> {
-  const [host, port] = [hostOf(server), Number(server.port || 443)]
+  const host = hostOf(server)
+  const port = Number(server.port || 443)
   const { promise, resolve } = Promise.withResolvers<Dialled | ApiFailure>()
   const pendingSockets = new Set<Socket>()
   let tries = 0

@@ -91,7 +91,7 @@ export class Http1Link implements Link {
       outgoing.destroy() // Before the response, this leads to the `error` handler below.
     })
     outgoing.on('socket', (socket) => {
-      const startIdleTimeout = () => void socket.setTimeout(http.silence)
+      const startIdleTimeout = () => void socket.setTimeout(http.idleTimeoutMs)
       if (socket.connecting) socket.once(isTls ? 'secureConnect' : 'connect', startIdleTimeout)
       else startIdleTimeout()
       socket.setKeepAlive(true, TCP_KEEPALIVE_MS)
@@ -100,7 +100,7 @@ export class Http1Link implements Link {
       const { statusCode: status = 0, headers } = body
       // Do not reuse the connection to a failing server. Behind a load balancer, a new one may reach a healthy server.
       if (status >= 500) outgoing.shouldKeepAlive = false
-      if (http.watchSilence !== undefined) body.socket.setTimeout(http.watchSilence)
+      if (http.watchIdleTimeoutMs !== undefined) body.socket.setTimeout(http.watchIdleTimeoutMs)
       resolve({
         status,
         retryAfter: headers['retry-after'],

@@ -86,15 +86,15 @@ export class Http2Link implements Link {
       { endStream: body === undefined },
     )
     const wasInUse = this.#hasAnswered
-    let isSilent = false
+    let hasTimedOut = false
     const cancel = (): void => {
       stream.close(constants.NGHTTP2_CANCEL)
       // `close` alone would wait until the server has read the request's body.
       stream.destroy()
     }
     signal.addEventListener('abort', cancel, { once: true })
-    stream.setTimeout(http.silence, () => {
-      isSilent = true
+    stream.setTimeout(http.idleTimeoutMs, () => {
+      hasTimedOut = true
       cancel()
     })
     this.#onStreamOpened()
@@ -102,7 +102,7 @@ export class Http2Link implements Link {
     return new Promise((resolve) => {
       stream.on('response', (headers) => {
         this.#hasAnswered = true
-        if (http.watchSilence !== undefined) stream.setTimeout(http.watchSilence)
+        if (http.watchIdleTimeoutMs !== undefined) stream.setTimeout(http.watchIdleTimeoutMs)
         resolve({
           status: headers[':status'] ?? 0,
           retryAfter: headers['retry-after'],
@@ -118,7 +118,7 @@ export class Http2Link implements Link {
         this.#onStreamClosed()
         // After a response, the promise is settled and these calls do nothing. `Reconnected` means that a connection that used to
         // work has closed, so a new one is worth a try.
-        if (signal.aborted || isSilent) resolve(noAnswer('TimedOut', SILENT))
+        if (signal.aborted || hasTimedOut) resolve(noAnswer('TimedOut', SILENT))
         else if (this.#wasNotProcessed(stream)) resolve(NOT_PROCESSED)
         else resolve(noAnswer(wasInUse && !this.isOpen ? 'Reconnected' : 'Unreachable', this.#faultOf(stream)))
       })

@@ -12,9 +12,9 @@ export interface HttpRequest {
   readonly headers: Readonly<Record<string, string>>
   readonly body?: string | undefined
   /** The idle timeout: the request fails after this many milliseconds without a byte. */
-  readonly silence: number
-  /** The idle timeout of a watch. It replaces `silence` once the response's headers have arrived. */
-  readonly watchSilence?: number | undefined
+  readonly idleTimeoutMs: number
+  /** The idle timeout of a watch. It replaces `idleTimeoutMs` once the response's headers have arrived. */
+  readonly watchIdleTimeoutMs?: number | undefined
   /** Aborts the request. If it was already sent, the server may still apply it. */
   readonly signal: AbortSignal
   /** Called just before the request is sent. If it returns a message, the request is not sent. */

@@ -67,7 +67,7 @@ async function openStage(maxConcurrentStreams = 100, isPatient = false) {
       const { promise, resolve } = Promise.withResolvers<unknown>()
       const end = client.watch({
         path: '/watch',
-        silence: 300_000,
+        idleTimeoutMs: 300_000,
         signal: new AbortController().signal,
         isFinite: isLog,
         opened() {},
@@ -256,7 +256,7 @@ test('a foreign webhook that fails moves no watch', async () => {
 
 test.each([401, 500])('a watch that gets a %i has the reason', async (status) => {
   const { client } = await openStage()
-  const watch = { path: `/fail/${status}`, silence: 1_000, signal: new AbortController().signal, opened() {}, line() {} }
+  const watch = { path: `/fail/${status}`, idleTimeoutMs: 1_000, signal: new AbortController().signal, opened() {}, line() {} }
   expect(await client.watch(watch)).toMatchObject({ status, message: 'the reason' })
 })
 

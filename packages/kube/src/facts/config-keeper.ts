@@ -10,18 +10,18 @@ import type { Clock } from '@clarion/program/clock'
 
 export interface ConfigKeeper {
   /** The configuration that is in force. */
-  readonly now: KeptConfig
+  readonly inForce: KeptConfig
   /** Sets the configuration from before this program's start. `kept` lists the kinds whose deletion is known to be accidental. */
   begin(objects: ConfigObjects, kept?: readonly KeptKind[]): void
   /**
    * Re-evaluates if one of the changes matters, or if `changes` is left out. Returns whether the configuration in force has
    * changed.
    */
-  look(changes?: readonly Change[]): boolean
+  update(changes?: readonly Change[]): boolean
   stop(): void
 }
 
-/** `onDue` is called when a deadline of the kept configuration passes. The caller must then call `look`. */
+/** `onDue` is called when a deadline of the kept configuration passes. The caller must then call `update`. */
 export function createConfigKeeper(cluster: Cluster, clock: Clock, onDue: () => void): ConfigKeeper {
   let kept = NOTHING_KEPT
   let cancelTimer = () => {}
@@ -49,13 +49,13 @@ export function createConfigKeeper(cluster: Cluster, clock: Clock, onDue: () => 
   }
 
   return {
-    get now() {
+    get inForce() {
       return kept
     },
     begin(objects, keptKinds = []) {
       kept = { objects, kept: keptKinds, openUntil: undefined, graceUntil: clock.now() } // Deletions before the start get no grace.
     },
-    look(changes) {
+    update(changes) {
       // Services matter only while deleted objects are in force, because their IPs decide which of those are still needed.
       const matters = ({ kind }: Change) => kind === 'config' || kind === 'health' || (kind === 'service' && keepsObjects(kept))
       if (changes !== undefined && !changes.some(matters)) return false

@@ -1,6 +1,7 @@
 import { expect, test } from '@jest/globals'
 import { virtualClock } from 'memberlist-ts'
-import type { ApiClient, WatchRequest } from '../client/client.ts'
+import type { ApiClient, ApiRequest, WatchRequest } from '../client/client.ts'
+import { noAnswer } from '../client/failure.ts'
 import { followApi } from './follow-api.ts'
 
 test.each(['watched', 'polled'])('a calm kind that is %s is unread within 30 s once no request ends', async (how) => {
@@ -28,5 +29,24 @@ test.each(['watched', 'polled'])('a calm kind that is %s is unread within 30 s o
   resolve()
   await clock.pass(1_000)
   expect(unread.size).toBe(0)
+  close()
+})
+
+test('a watch that ends by its idle timeout is followed by a full list', async () => {
+  const clock = virtualClock()
+  const paths: string[] = []
+  async function request({ path }: ApiRequest) {
+    paths.push(path)
+    return { ok: true, body: { metadata: { resourceVersion: '1' }, items: [] } }
+  }
+  async function watch({ opened, idleTimeoutMs }: WatchRequest) {
+    opened()
+    await new Promise<void>((end) => clock.after(idleTimeoutMs, end))
+    return noAnswer('TimedOut', 'idle')
+  }
+  const client = { request, watch } as unknown as ApiClient
+  const { close } = await followApi({ client, kinds: ['Node'], namespace: 'lb', speakerSelector: '' }, () => {}, clock)
+  await clock.pass(30_000)
+  expect(paths).toEqual(['/api/v1/nodes?limit=25', '/api/v1/nodes?limit=25'])
   close()
 })

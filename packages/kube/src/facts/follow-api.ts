@@ -16,7 +16,7 @@ import type { ReadApiOptions } from './read-api.ts'
 
 const POLL_INTERVAL_MS = 10_000
 /** The server ends each watch after 20 to 22 s, so a longer silence proves that the watch is dead, even behind a proxy that answers pings. */
-const TIMING: Timing = { watchSeconds: 20, silence: 28_000 }
+const TIMING: Timing = { watchSeconds: 20, idleTimeoutMs: 28_000 }
 /** A kind is reported as unread after this long without data from the server, whatever the cause. */
 const OUTDATED_MS = 27_000
 const DEAD_WATCH = { why: 'Unavailable', message: 'a watch has stopped delivering changes' } as const
@@ -155,7 +155,7 @@ function relistIfWatchFails(
         renewDeadline()
         return end
       }
-      const isDead = !request.signal.aborted && clock.now() - startedAt >= TIMING.silence
+      const isDead = !request.signal.aborted && clock.now() - startedAt >= TIMING.idleTimeoutMs
       if (isDead) return answered(410, undefined, undefined)
       if (end.status !== 403) return end
       setPolled(true)

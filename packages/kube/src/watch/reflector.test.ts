@@ -66,7 +66,7 @@ describe('a watch that was open', () => {
   test.each([SILENT, noAnswer('Unreachable', 'read ETIMEDOUT')])(
     'and is given up continues from its last version: %j',
     async (end) => {
-      await clock.pass(TIMING.silence)
+      await clock.pass(TIMING.idleTimeoutMs)
       server.watches[0]?.end(end)
       await clock.pass(10_000)
       expect(server.watches.map(({ from }) => from)).toEqual(['7', '8'])
@@ -75,7 +75,7 @@ describe('a watch that was open', () => {
   )
 
   test('causes a report if it cannot be opened again, until it can', async () => {
-    await clock.pass(TIMING.silence)
+    await clock.pass(TIMING.idleTimeoutMs)
     server.reachable = false
     server.watches[0]?.end(SILENT)
     await clock.pass(10_000)
@@ -143,8 +143,8 @@ test('a list whose next page expires comes in one piece, without a report', asyn
 })
 
 test('the server ends a quiet watch regularly before the client gives it up', () => {
-  expect(TIMING.watchSeconds * 1.1 * 1_000).toBeLessThan(TIMING.silence)
-  expect(TIMING.silence).toBe(300_000)
+  expect(TIMING.watchSeconds * 1.1 * 1_000).toBeLessThan(TIMING.idleTimeoutMs)
+  expect(TIMING.idleTimeoutMs).toBe(300_000)
 })
 
 test.each([

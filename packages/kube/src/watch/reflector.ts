@@ -35,10 +35,10 @@ export interface Timing {
    * Milliseconds without a byte after which a watch is opened again. That need not be a failure: without changes a server may send its
    * first bookmark after ten minutes. Pings find a dead server, but not over HTTP/1.1.
    */
-  readonly silence: number
+  readonly idleTimeoutMs: number
 }
 
-export const TIMING: Timing = { watchSeconds: 270, silence: 300_000 }
+export const TIMING: Timing = { watchSeconds: 270, idleTimeoutMs: 300_000 }
 
 export interface ReflectorOptions {
   readonly client: Pick<ApiClient, 'request' | 'watch'> & Partial<Pick<ApiClient, 'returned'>>
@@ -256,7 +256,7 @@ export class Reflector {
         resourceVersion: this.#version,
         timeoutSeconds: String(Math.round(timing.watchSeconds * (1 + random() / 10))), // so that they do not all end together
       }),
-      silence: timing.silence,
+      idleTimeoutMs: timing.idleTimeoutMs,
       signal: watchAbort.signal,
       opened: () => {
         this.#hasWatchOpened = true
@@ -295,7 +295,8 @@ export class Reflector {
     } catch {
       return noAnswer('NotAnswered', 'a line of the watch is no JSON')
     }
-    const [type, object] = [textAt(event, 'type'), at(event, 'object')]
+    const type = textAt(event, 'type')
+    const object = at(event, 'object')
     if (type === 'ERROR') {
       const code = at(object, 'code')
       return answered(typeof code === 'number' ? code : 500, object, undefined)

@@ -33,7 +33,8 @@ function reportSeries(report: LeaseOptions['onTrouble']): LeaseOptions['onTroubl
 
 export function leasePort({ client, namespace, name, wallNow, onTrouble, onWriteTrouble = () => {} }: LeaseOptions): LeasePort {
   const leases = `/apis/coordination.k8s.io/v1/namespaces/${namespace}/leases`
-  const [noteRequest, noteWrite] = [reportSeries(onTrouble), reportSeries(onWriteTrouble)]
+  const noteRequest = reportSeries(onTrouble)
+  const noteWrite = reportSeries(onWriteTrouble)
   return async (request, within) => {
     const answer = await client.request({ ...toApiRequest(request), within: () => within })
     const result = readAnswer(request, answer)

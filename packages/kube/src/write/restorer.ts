@@ -174,7 +174,8 @@ export class Restorer {
   }
 
   #isOverwritten(name: string): boolean {
-    const [kept, suspect] = [this.#kept.get(name), this.#suspects.get(name)]
+    const kept = this.#kept.get(name)
+    const suspect = this.#suspects.get(name)
     return kept !== undefined && isNewer(versionOf(suspect), kept.version) && !kept.isIntact(suspect)
   }
 }

@@ -80,7 +80,8 @@ export interface TlsOptions {
 }
 
 export function tlsOptions(values: TlsValues): TlsOptions {
-  const [ciphers, curves] = [values['tls-cipher-suites'].join(':'), values['tls-curve-preferences'].join(':')]
+  const ciphers = values['tls-cipher-suites'].join(':')
+  const curves = values['tls-curve-preferences'].join(':')
   return {
     minVersion: VERSIONS[values['tls-min-version']],
     ...(ciphers === '' ? {} : { ciphers }),

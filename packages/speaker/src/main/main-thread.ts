@@ -137,13 +137,13 @@ export function createMainThread(options: MainThreadOptions): MainThread {
   const reconcile = (changes: readonly Change[] | undefined) => {
     metrics.updates.inc(changes?.length ?? 1)
     proxy.update(changes && changedServices(changes))
-    // `look` comes first, because it also updates `keeper.now`.
-    const hasNewObjects = keeper.look(changes) || changes === undefined
-    const isConfigNew = hasNewObjects || (hasChangeOf(changes, 'node') && config.hasOtherLabels(keeper.now.objects))
-    const verdict = isConfigNew ? config.take(keeper.now.objects) : undefined
+    // `update` comes first, because it also sets `keeper.inForce`.
+    const hasNewObjects = keeper.update(changes) || changes === undefined
+    const isConfigNew = hasNewObjects || (hasChangeOf(changes, 'node') && config.hasOtherLabels(keeper.inForce.objects))
+    const verdict = isConfigNew ? config.take(keeper.inForce.objects) : undefined
     for (const announcer of announcers) announcer.pass(changes, isConfigNew)
     reportWait()
-    if (verdict !== undefined) config.report(verdict, keeper.now)
+    if (verdict !== undefined) config.report(verdict, keeper.inForce)
     if (hasChangeOf(changes, 'faults')) reportFaults(cluster.facts.faults)
   }
 

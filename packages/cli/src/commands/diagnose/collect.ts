@@ -71,7 +71,7 @@ export async function collect(
     const logLines: string[] = []
     const end = await client.watch({
       path: `/api/v1/namespaces/${namespace}/pods/${pod}/log?${query}`,
-      silence: REQUEST_TIMEOUT_MS,
+      idleTimeoutMs: REQUEST_TIMEOUT_MS,
       signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS),
       isFinite: true,
       opened() {},

@@ -98,7 +98,7 @@ export class SimApiNetwork {
       const refusal = this.#refuse(program, request)
       if (isCut()) resolve(RESTARTED)
       else if (refusal !== undefined) reply(refusal)
-      else if (request.watchSilence === undefined) reachEtcd()
+      else if (request.watchIdleTimeoutMs === undefined) reachEtcd()
       else if (!request.signal.aborted) resolve(httpAnswer(200, this.#openWatch(program, request)))
     })
     return promise
