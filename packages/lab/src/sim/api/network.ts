@@ -75,7 +75,7 @@ export class SimApiNetwork {
 
   /**
    * Carries a request to the server and its answer back, each after a delay. A watch, which is recognised by its idle timeout
-   * `watchSilence`, is served without etcd. A restart in between fails the request, even if its write was stored.
+   * `watchIdleTimeoutMs`, is served without etcd. A restart in between fails the request, even if its write was stored.
    */
   #send(program: string, request: HttpRequest): Promise<HttpAnswer | ApiFailure> {
     const { clock, onRequest } = this.#options
