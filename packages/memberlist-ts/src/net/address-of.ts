@@ -4,6 +4,7 @@ import { addressText, type Endpoint, isPrivate, parseAddress } from '../rules/in
 import type { SocketAddress } from './transport.ts'
 
 const OUTSIDE = '192.0.2.1' // RFC 5737: in no real network, so that the default route is used
+const DISCARD_PORT = 9
 
 /** Parses a sender's address into bytes, or returns undefined. An IPv6 zone (`%eth0`) is dropped, because it is local. */
 export function endpointOf({ address, port }: SocketAddress): Endpoint | undefined {
@@ -15,7 +16,7 @@ export function socketAddressOf({ addr, port }: Endpoint): SocketAddress {
   return { address: addressText(addr), port }
 }
 
-/** Returns the address to advertise for a bind address. A wildcard is replaced by an address that peers can reach. */
+/** Returns the address to advertise for a bind address. A wildcard, even `::`, is replaced by an IPv4 address of this host. */
 export async function advertisedAddress(address: string): Promise<Uint8Array | undefined> {
   const bytes = parseAddress(address)
   return bytes?.every((byte) => byte === 0) ? ((await defaultAddress()) ?? firstPrivateAddress()) : bytes
@@ -33,7 +34,8 @@ function defaultAddress(): Promise<Uint8Array | undefined> {
       resolve(address === undefined ? undefined : parseAddress(address))
     }
     socket.once('error', () => end())
-    socket.connect(9, OUTSIDE, () => end(socket.address().address))
+    socket.once('connect', () => end(socket.address().address))
+    socket.connect(DISCARD_PORT, OUTSIDE) // Without a default route, this emits 'error'.
   })
 }
 
