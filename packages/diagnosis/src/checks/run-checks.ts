@@ -1,8 +1,10 @@
 /**
  * Runs the table of checks, and puts each finding under its cause.
  *
- * A default-deny policy keeps the controller from the API server, for example. So it makes no gossip key, the speakers wait, and no Service
- * gets an address. The problems are `no-leader` and `gossip-key`. Gossip is not checked, and each waiting Service stands under `no-leader`.
+ * Each row of table.ts looks for one `kind` of fault. Several rows can share a `check`, which is the name that `doctor` prints.
+ *
+ * For example, a default-deny policy keeps the controller from the API server. It then makes no gossip key, the speakers wait, and no
+ * Service gets an IP. The problems are `no-leader` and `gossip-key`. Gossip is not checked, and each Service stands under `no-leader`.
  *
  * The level is decided here too. A problem is a failure that was seen: an IP of a Clarion Service that should serve does not, a part of
  * Clarion is down or refuses its configuration, or Clarion reports that a configured way of failover is broken. What only follows from
@@ -22,7 +24,7 @@ export interface CheckFinding extends Finding {
   readonly causes: readonly CheckFinding[]
 }
 
-/** The problems of one row. */
+/** The problems that one row of table.ts has found. `byName` groups them by the object that they are about. */
 interface Problems {
   readonly all: readonly CheckFinding[]
   readonly byName: ReadonlyMap<string | undefined, readonly CheckFinding[]>
@@ -43,6 +45,7 @@ function findWithCauses(evidence: Evidence, onlyLocal: boolean): readonly CheckF
   const problems = new Map<string, Problems>()
   const failedChecks = new Set<string>()
   const kinds = (Object.keys(CHECKS) as CheckKind[]).filter((kind) => !onlyLocal || CHECKS[kind].isLocal)
+  const isInScope = ({ is, name = '' }: Finding): boolean => is !== 'service' || evidence.includes(name)
   return kinds.flatMap((kind) => {
     const { check, find, needs, otherwise } = CHECKS[kind]
     const addKindAndCauses = (finding: Finding): CheckFinding => ({
@@ -51,21 +54,19 @@ function findWithCauses(evidence: Evidence, onlyLocal: boolean): readonly CheckF
       causes: findCauses(finding, kind, problems, evidence),
     })
     const failedPrerequisite = needs?.find((needed) => problems.has(needed))
-    if (failedPrerequisite !== undefined)
-      return otherwise
-        ? addKindAndCauses(skipped(`solve the problem of the check "${CHECKS[failedPrerequisite].check}" first`))
-        : []
-    const findings = find(evidence)
-      .filter(({ is, name = '' }) => is !== 'service' || evidence.includes(name))
-      .map(addKindAndCauses)
+    if (failedPrerequisite !== undefined) {
+      // `otherwise` makes a row's "ok" line. A row that is silent when it passes is also skipped silently.
+      if (otherwise === undefined) return []
+      return addKindAndCauses(skipped(`solve the problem of the check "${CHECKS[failedPrerequisite].check}" first`))
+    }
+    const findings = find(evidence).filter(isInScope).map(addKindAndCauses)
     const all = findings.filter(isProblem)
     if (all.length > 0) {
       problems.set(kind, { all, byName: Map.groupBy(all, ({ name }) => name) })
       failedChecks.add(check)
     }
-    return failedChecks.has(check) || otherwise === undefined
-      ? findings
-      : [...findings, ...otherwise(evidence).map(addKindAndCauses)]
+    if (failedChecks.has(check) || otherwise === undefined) return findings
+    return [...findings, ...otherwise(evidence).map(addKindAndCauses)]
   })
 }
 
@@ -82,10 +83,12 @@ function findCauses(
     const earlierProblems = problems.get(earlier)
     // A row without `isSeen` only suspects a fault. Such a suspicion can explain an observed failure, but not another suspicion.
     const mayExplain = CHECKS[earlier as CheckKind].isSeen || isObservedFailure(finding, kind)
-    const subjects = earlierProblems && mayExplain && explains(finding, evidence)
+    if (earlierProblems === undefined || !mayExplain) continue
+    // `explains` selects none of that row's problems (false), all (true), or those about certain objects (their names).
+    const subjects = explains(finding, evidence)
     if (!subjects) continue
     const causes = subjects === true ? earlierProblems.all : subjects.flatMap((name) => earlierProblems.byName.get(name) ?? [])
-    // A cause that has causes itself is replaced by those, so that findings stand directly under the root cause.
+    // A finding is printed under its first cause. If that has causes itself, they count instead, so that only roots remain.
     if (causes[0] !== undefined) return causes[0].causes.length > 0 ? causes[0].causes : causes
   }
   return []
@@ -125,6 +128,14 @@ export function mergeIntoLines(findings: readonly CheckFinding[]): readonly Find
   })
 }
 
+/**
+ * Words one line for the findings about `names`:
+ *
+ *     under a cause            shop/web: not announced
+ *     with a `state`           shop/web: not announced (NoEndpoints): MESSAGE
+ *     with only a message      shop/web: MESSAGE
+ *     with a complete `line`   LINE. Likewise: shop/api
+ */
 function writeLine(
   { kind, level, causes: [cause], state, why, line, message, remedy }: CheckFinding,
   names: readonly string[],

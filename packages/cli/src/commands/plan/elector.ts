@@ -51,13 +51,14 @@ export function electorOn(cluster: ClusterFacts, { config, knowsPeers }: ConfigI
   const health = believedHealth(cluster)
   return (key) => {
     const announcement = announce(facts, key, rank)
-    const { node, no: refusal } = electOnLan(facts, announcement, speakerNodes, health)
+    const { node, no: lanRefusal } = electOnLan(facts, announcement, speakerNodes, health)
     const onLan = { node, advertisements: 'why' in announcement ? [] : announcement.advertisements }
-    if (!hasBgpAdvertisement(facts, key)) return { ...onLan, routed: false, no: refusal }
+    if (!hasBgpAdvertisement(facts, key)) return { ...onLan, routed: false, no: lanRefusal }
     const why = knowsPeers ? whyNotRouted(facts, key) : undefined
     if (why === undefined) return { ...onLan, routed: true, no: null }
     // If the Service has no L2Advertisement, it is meant for BGP, so BGP's reason is reported.
-    return { ...onLan, routed: false, no: refusal?.why === 'NoMatchingAdvertisement' ? { why, ...bgpWords(why) } : refusal }
+    if (lanRefusal?.why === 'NoMatchingAdvertisement') return { ...onLan, routed: false, no: { why, ...bgpWords(why) } }
+    return { ...onLan, routed: false, no: lanRefusal }
   }
 }
 
