@@ -2,8 +2,8 @@ import type { Clock } from '@clarion/program/clock'
 import type { Change } from './cluster.ts'
 
 /**
- * Collects changes, drops duplicates, and delivers them to all listeners as one batch in a later turn of the event loop. While
- * there is no listener, the changes are kept.
+ * Collects changes from `begin` on, drops duplicates, and delivers them to all listeners as one batch in a later turn of the
+ * event loop. While there is no listener, the changes are kept.
  */
 export class Changes {
   readonly #clock: Clock

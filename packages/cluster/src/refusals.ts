@@ -21,7 +21,7 @@ const TURN_TIMEOUT_MS = 15_000
  */
 const EARLY_TURNS = 3
 const TURNS_PER_SUCCESS = 4
-/** This is half of the allocator's limit of concurrent writes, so that retries leave room for first tries. */
+/** This is half of WRITES_IN_FLIGHT in the controller's allocator.ts, so that retries leave room for first tries. */
 const MAX_CONCURRENT_TURNS = 8
 
 type Failure = Omit<Extract<Outcome, { done: false }>, 'done'>
@@ -186,7 +186,7 @@ export class Refusals {
     this.#scheduleRegularTurn()
   }
 
-  /** A regular turn begins only when none runs, so that a webhook that hangs blocks one request at most. */
+  /** A regular turn begins only when no turn runs, so that regular turns do not pile up behind a webhook that hangs. */
   #scheduleRegularTurn(): void {
     if (this.#isClosed || this.#writes.size === 0) return
     const { clock, gapMs } = this.#options

@@ -66,7 +66,10 @@ export const int64 = z
   }, z.int64())
   .meta({ type: 'integer', format: 'int64' })
 
-/** A CEL validation rule. It only goes into the CRD, for the API server to enforce: our schemas do not evaluate it. */
+/**
+ * A CEL validation rule, for the API server to enforce. Our schemas do not evaluate it, so folder/src/manifests/server-rules.ts
+ * repeats the rules of the kinds that users write.
+ */
 export interface CelRule {
   readonly rule: string
   readonly message: string

@@ -145,22 +145,22 @@ export const SPEAKER_KINDS: readonly WatchedKind[] = [
 ]
 
 /**
- * Whether a program waits for this kind's first list before it starts. IPs can be assigned without ServiceL2Status and BGP
- * objects.
+ * Whether a program's start waits for this kind's first list. IPs can be assigned without ServiceL2Status and BGP objects. Some
+ * failures end the wait too: see `skipInitialList` in kube/src/api-cluster.ts.
  */
 export function isAwaited(kind: WatchedKind): boolean {
   return kind !== 'ServiceL2Status' && !isBgpKind(kind)
 }
 
 /**
- * Whether a program that watches `kinds` starts without this kind if its list fails. Nodes are advisory except for a speaker,
- * which is recognised by its watch of EndpointSlices.
+ * Whether any failure of this kind's first list ends the wait for it at the start. That holds for ServiceCIDRs, and for Nodes
+ * except in a speaker, which is recognised by EndpointSlice among its `kinds`.
  */
 export function isAdvisory(kind: WatchedKind, kinds: readonly WatchedKind[]): boolean {
   return kind === 'ServiceCIDR' || (kind === 'Node' && !kinds.includes('EndpointSlice'))
 }
 
-/** The kinds that a cluster may lack. A 404 for one of them counts as an empty list. */
+/** The kinds that a cluster may lack, besides BGP_KINDS. Their watches treat a 404 as an empty list. */
 export const OPTIONAL_KINDS: readonly WatchedKind[] = ['AddressReservation', 'AddressQuota', 'ServiceCIDR']
 
 export interface Collection {

@@ -23,7 +23,10 @@ const KNOWN_ANNOTATIONS: readonly string[] = [
 
 export const isKnownAnnotation = (name: string): boolean => name === BACKUP || KNOWN_ANNOTATIONS.includes(name)
 
-/** How many items of one object are named in messages. It may have thousands of annotations, and each costs a search and an event. */
+/**
+ * How many items of one object are named in messages. It may have thousands of annotations, and each costs a search and an event.
+ * `viewRequest` also reads at most this many requested IPs.
+ */
 export const MAX_NAMED = 5
 const MAX_NAME_LENGTH = 100
 const MAX_TYPO_DISTANCE = 2

@@ -2,7 +2,7 @@
 export interface Clock {
   /** Milliseconds, monotonic. */
   now(): number
-  /** Calls `run` once after `ms`, or with 0 in the next turn of the event loop. Returns a function that cancels the timer. */
+  /** Calls `run` once after `ms`, and even with 0 only after returning. Returns a function that cancels the timer. */
   after(ms: number, run: () => void, slackMs?: number): () => void
   /** Whether this clock may fire up to `slackMs` late, so that several timers share one wake-up. */
   readonly usesSlack?: boolean

@@ -10,7 +10,7 @@ import type { ForeignSession } from './transport.ts'
 const TABLES = { ipv4: '/proc/net/tcp', ipv6: '/proc/net/tcp6' }
 const DUMP_TIMEOUT_MS = 2_000
 
-/** Returns the connections with the target that other programs have. `ownPorts` lists the local TCP ports of our own. */
+/** Returns other programs' established connections with the target. `ownPorts` lists the local TCP ports of our own. */
 export async function findForeignSessions(
   target: Target,
   ownPorts: () => readonly unknown[],

@@ -43,7 +43,7 @@ type Phase =
   | { readonly state: 'Idle' }
 
 type Timer = 'hold' | 'keepalive' | 'sendHold' | 'update'
-/** KEEPALIVEs must not be sent more often than this (RFC 4271 §4.4). */
+/** The shortest interval between KEEPALIVEs (RFC 4271 §4.4), before `jitter` takes up to a quarter off. */
 const MIN_KEEPALIVE_MS = 1_000
 
 export class Session {

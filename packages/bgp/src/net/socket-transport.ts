@@ -14,7 +14,8 @@ const [SOL_ICMPV6, ICMPV6_FILTER] = [58, 1]
 const READ_BYTES_PER_TURN = 65_536
 const ADVERTISEMENT_HEAD_BYTES = 64
 /**
- * After `close`, the socket stays open this long, because a TCP reset could discard our NOTIFICATION before the peer reads it.
+ * After `close`, a connected socket stays open up to this long, because a TCP reset could discard our NOTIFICATION before the
+ * peer reads it.
  */
 const LINGER_MS = 1_000
 /** With a hold time of 0, only TCP's keepalive notices a dead peer. */

@@ -32,9 +32,9 @@ export interface ForeignSession {
 /** BGP reaches the kernel through this interface. testing/memory-router.ts simulates it. */
 export interface Transport {
   dial(target: Target, events: ConnectionEvents): Connection
-  /** The address from which `dial` would connect. It is undefined if there is no route. */
+  /** The address from which `dial` would connect: `target.source`, or else the kernel's choice, which needs a route. */
   findSource(target: Target): Promise<Ip | undefined>
-  /** The BGP connections of other processes between the same addresses, on any device. Without a source, any local address counts. */
+  /** Other processes' established connections with the target, on any device. Without a source, any local address counts. */
   findForeignSessions(target: Target): Promise<readonly ForeignSession[]>
   /** Throws if the interface has gone. */
   openDiscovery(device: string, onAdvertisement: (bytes: Uint8Array, from: Ip) => void): DiscoverySocket

@@ -100,8 +100,8 @@ export function reachableFrom(config: PeerConfig, links: readonly Link[]): reado
 }
 
 /**
- * Chooses the next hop of each family. A family in which the session's link has no address gets none. An IPv4-mapped address
- * would not do: FRR accepts such a route, and never installs it.
+ * Chooses the next hop of each family. Without extended next hops (RFC 8950), a family in which the session's link has no address
+ * gets none. An IPv4-mapped address would not do: FRR accepts such a route, and never installs it.
  */
 export function chooseNextHops(local: Ip, agreement: Agreement, links: readonly Link[]): NextHops {
   const nextHops: Partial<Record<Family, Path['nextHops']>> = {}

@@ -19,7 +19,7 @@ export interface PeerConfig {
   readonly password: string | undefined
   readonly gracefulRestart: boolean
   readonly restartSeconds?: number | undefined
-  /** The session carries IPv4 and IPv6 routes, and not only those of its address's family. */
+  /** The session offers IPv4 and IPv6, and not only its address's family. An unnumbered peer is offered both in any case. */
   readonly bothFamilies: boolean
   /** The speaker dials as soon as another daemon's session with this peer has ended. */
   readonly takeOver: boolean

@@ -56,7 +56,9 @@ export class RibOut {
   /** The prefixes that `compareAll` has not reached yet. Each `step` compares some more. */
   #fullScan: Iterator<string> | undefined
 
-  /** `onTooLong` is called for a route whose attributes do not fit into a message. Such a route is not announced. */
+  /**
+   * Routes whose attributes do not fit into a message are not announced. `onTooLong` gets the first prefix with those attributes.
+   */
   constructor(wanted: WantedRoutes, agreement: Agreement, onTooLong: (prefix: string) => void) {
     this.#wanted = wanted
     this.#agreement = agreement
@@ -85,6 +87,7 @@ export class RibOut {
     this.compareAll()
   }
 
+  /** Starts comparing the prefixes of `wanted.keys()`. A prefix that has left that list needs `compare` to be withdrawn. */
   compareAll(): void {
     this.#fullScan = this.#wanted.keys()
   }

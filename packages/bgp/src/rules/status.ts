@@ -51,10 +51,10 @@ export interface Down {
 }
 
 export interface SessionStatus {
-  /** The peer's address. It is undefined until an unnumbered peer is heard. */
+  /** The peer's address. For an unnumbered peer it is undefined until a router is heard or dialled. */
   readonly address: Ip | undefined
   readonly state: SessionState
-  /** Why the state is not Established. It stays during the next attempt. */
+  /** Why the session is down. It stays during the next attempt, and stopping the peer does not set it. */
   readonly down: Down | undefined
   /** The families whose routes the session carries now. */
   readonly families: readonly Family[]

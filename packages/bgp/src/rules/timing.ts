@@ -2,7 +2,10 @@
 
 /** The hold time that RFC 4271 §10 suggests. Routers may enforce a minimum, so the default is not shorter. */
 export const DEFAULT_HOLD_MS = 90_000
-/** The longest pause between two dials. With RFC 4271's 120 s a router would learn of a returned node minutes late. */
+/**
+ * The default for the longest backoff between two dials. With RFC 4271's 120 s a router would learn of a returned node minutes
+ * late.
+ */
 export const DEFAULT_CONNECT_MS = 10_000
 /** The timeout of the TCP handshake. It is needed because a wrong MD5 password causes no error, only silence. */
 export const DIAL_TIMEOUT_MS = 10_000
@@ -21,7 +24,8 @@ export const STABLE_MS = 30_000
  */
 export const DEFAULT_RESTART_SECONDS = 120
 /**
- * After another daemon's session has ended, the speaker leaves it this long to return. That is such daemons' usual restart time.
+ * Without `takeOver`, the speaker leaves another daemon this long to resume its ended session. That is such daemons' usual
+ * restart time.
  */
 export const FOREIGN_RESTART_MS = 120_000
 /**

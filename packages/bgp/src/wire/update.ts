@@ -11,7 +11,7 @@ import { concatBytes, type Family, familyOf, type Ip, ipBytes, u16 } from '@clar
 import { AFI, bytes16, bytes32, HEADER_BYTES, MAX_MESSAGE_BYTES, SAFI_UNICAST, twoOctetAs } from './fields.ts'
 import { type Faulty, faulty } from './notification.ts'
 
-/** An UPDATE whose parts stay undecoded. The speaker uses no received route, so a bad attribute need not end the session. */
+/** An UPDATE whose parts stay undecoded. The speaker ignores received routes, so a bad attribute need not end the session. */
 export interface Update {
   readonly type: 'update'
   readonly withdrawn: Uint8Array

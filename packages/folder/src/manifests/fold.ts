@@ -141,7 +141,7 @@ const TIME_STEP = 2 ** 20
 /**
  * Invents creation times for objects without a creationTimestamp. They lie around 1970, before all real ones, and follow the
  * order of the files. An object keeps its time while it exists, and a new one gets a time between its neighbours'. So a restart
- * gives the same order, and no object's age changes while the program runs.
+ * gives the same order, unless objects were moved within or between the files.
  */
 export class CreationOrder {
   #times = new Map<string, number>()

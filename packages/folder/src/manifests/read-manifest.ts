@@ -272,7 +272,7 @@ export function withNamespace(value: Plain, namespace: string): Plain {
   return isClusterWide || value.metadata.namespace ? value : { ...value, metadata: { ...value.metadata, namespace } }
 }
 
-/** The kinds that are read from manifests: all but the statuses, which the programs write. */
+/** The kinds that `readKind` handles: all but the statuses, which the programs write. */
 type ReadKind = ManifestObject['kind'] | 'AddressClaim'
 const STATUS_KINDS: readonly string[] = ['ServiceL2Status', 'ServiceBGPStatus', 'ConfigurationState']
 

@@ -144,6 +144,7 @@ function isChanged(before: unknown, after: unknown): boolean {
   return before !== undefined && after !== undefined && !isDeepStrictEqual(before, after)
 }
 
+/** Repeats the CEL rules of kinds/src/clarion/address-reservation.ts. Change both together. */
 function checkReservation({ name, spec }: ViewOf<'AddressReservation'>, cluster: ClusterFacts | undefined): Violations {
   const { mode, addresses, fromPool, allow, autoBind, expires } = spec
   return [

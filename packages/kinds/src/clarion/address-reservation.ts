@@ -91,7 +91,10 @@ const status = z.object({
     .default([]),
 })
 
-/** clarion.dev/v1alpha1 AddressReservation: the Services that may have an address, or none. */
+/**
+ * clarion.dev/v1alpha1 AddressReservation: the Services that may have an address, or none. folder/src/manifests/server-rules.ts
+ * repeats the CEL rules of this file, so change both together.
+ */
 export const addressReservationSchema = z
   .object({
     metadata: clusterMeta,
@@ -149,7 +152,7 @@ export type AddressReservationObject = z.output<typeof addressReservationSchema>
 
 /**
  * Builds the view of a reservation. From the status it takes only `chosen`, the IPs that the controller has picked for
- * `fromPool`.
+ * `fromPool`. If the status has none, they come from the backup annotation.
  */
 export function viewReservation({ metadata, spec, status }: AddressReservationObject): ReservationView {
   const chosen = status?.chosen.length ? status.chosen : restoredChoice({ metadata, spec })
@@ -167,5 +170,6 @@ const choiceBackupSchema = z.object({ chosen: z.array(z.string()).max(2 * MAX_CH
 /** Reads the chosen IPs from the backup annotation. It is ignored if the name or `fromPool` differs, as in a copied manifest. */
 function restoredChoice({ metadata: { name, annotations }, spec }: AddressReservationObject): readonly string[] {
   const chosen = readBackup(annotations[BACKUP], choiceBackupSchema)?.chosen ?? []
+  // This compares JSON as text. Reordering the keys in `choiceBackup` or in the schema `fromPool` would void existing backups.
   return annotations[BACKUP] === choiceBackup({ name, spec }, chosen) ? chosen : []
 }

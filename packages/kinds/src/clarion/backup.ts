@@ -61,8 +61,9 @@ function isRestored({ key, uid, assignedCondition }: ServiceView, backup: z.outp
 }
 
 /**
- * Whether the write that gives the Service these `ips` should include the backup annotation. The first write does, and each
- * change of the IPs. Other writes do not repair it, because the Service's owner may have removed or changed it on purpose.
+ * Whether the write that gives the Service these `ips` should update the backup annotation: at the first write, when the IPs
+ * change, or when it is no longer a LoadBalancer. A missing or edited annotation alone is no reason, because the Service's owner
+ * may want that.
  */
 export function isBackupDue({ isLoadBalancer, assignedCondition, ips: currentIps }: ServiceView, ips: readonly Ip[]): boolean {
   return !isLoadBalancer || assignedCondition === undefined || currentIps.join() !== ips.join()

@@ -16,6 +16,7 @@ import { l2AdvertisementSchema } from '../metallb/l2-advertisement.ts'
 import type { PlainObject } from '../plain.ts'
 
 export const KEPT_CONFIG_NAME = 'clarion-kept-configuration'
+// kube/src/write/kept-configuration.ts repeats this key.
 const OBJECTS_KEY = 'objects.json'
 /** The names of the BGPPeers that existed before the upgrade to a Clarion with BGP, one on each line. Earlier versions lack the key. */
 export const DORMANT_PEERS = 'dormant-peers'

@@ -12,8 +12,8 @@ import { LONGEST_ANNOTATION, readBackup } from './backup.ts'
  */
 export const RESTORE = 'status.clarion.dev/restore'
 /**
- * The annotation that orders an IP back to its former Services. `clarion restore --move` writes it, and the controller removes
- * it.
+ * The annotation that orders an IP back to its former Services. `clarion restore --move` writes it, and that command or the
+ * controller removes it.
  */
 export const MOVE = 'status.clarion.dev/move'
 

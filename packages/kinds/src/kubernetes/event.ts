@@ -24,10 +24,7 @@ export interface EventAbout {
   readonly uid?: string
 }
 
-/**
- * Returns an event's involvedObject. An event about no Service, pod or Node goes to the controller's ConfigurationState in
- * `namespace`.
- */
+/** Returns an event's involvedObject: its Service, pod or Node, or else the controller's ConfigurationState in `namespace`. */
 export function eventAbout(event: AnyEvent, namespace: string): EventAbout {
   if (event.do === 'record-event') return { apiVersion: 'v1', kind: 'Service', ...keyParts(event.service), uid: event.uid }
   if (event.do === 'record-pod-event') return { apiVersion: 'v1', kind: 'Pod', ...event.pod }

@@ -107,8 +107,8 @@ const speakerAmong = <T extends { readonly name: string }>(containers: readonly 
   containers.find(({ name }) => name === 'speaker') ?? containers[0]
 
 /**
- * Whether the container is MetalLB's speaker. A mirror can rename the image, so a CLARION_ variable, which our manifests set,
- * counts too.
+ * Guesses whether the container is MetalLB's speaker. `clarion` in the image's name rules that out. So does a CLARION_ variable,
+ * which our manifests set, because a mirror can rename the image.
  */
 const runsMetalLB = ({ image, env }: z.output<typeof container>): boolean =>
   image !== '' && !image.includes('clarion') && !env.some(({ name }) => name.startsWith('CLARION_'))

@@ -11,7 +11,7 @@ export type PasswordRead =
   | { readonly fault: 'SecretNotRead' | 'SecretForbidden' }
   | { readonly fault: 'SecretInvalid'; readonly lacks: 'type' | 'password' }
 
-/** core/v1 Secret. Only the gossip key's entry is read, so that no other secret can leak. */
+/** core/v1 Secret. This schema keeps only the gossip key's entry, so that its result cannot leak another secret. */
 export const secretSchema = z.object({
   metadata: namespacedMeta,
   data: z.object({ secretkey: base64.optional() }).default({}),
@@ -20,7 +20,7 @@ export const secretSchema = z.object({
 
 export type SecretObject = z.output<typeof secretSchema>
 
-/** The Secret that the controller creates and the speakers mount, as in MetalLB. */
+/** The default name of the Secret with the gossip key, as in MetalLB's manifests. The chart uses a name of its own. */
 export const GOSSIP_SECRET_NAME = 'memberlist'
 
 /** Returns the bytes of the gossip key, which need not be text. `stringData` wins over `data`, as at the API server. */

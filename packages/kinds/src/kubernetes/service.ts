@@ -83,10 +83,10 @@ const MAX_NAME_LENGTH = 253
 const MAX_QUOTE_LENGTH = 120
 const MAX_KEY_LENGTH = 1_024
 
-/** Truncates and escapes a requested name. A valid name is unchanged, and any other matches no pool or reservation. */
+/** Truncates and escapes a requested name. A valid name is unchanged, and an invalid one stays invalid. */
 const sanitizeName = (text: string | undefined): string | undefined => text && printable(text, MAX_NAME_LENGTH)
 const quoted = (text: string): string => `"${printable(JSON.stringify(text).slice(1, -1), MAX_QUOTE_LENGTH)}"`
-/** Keys are only compared, so a long one can be replaced by its hash. */
+/** Replaces a long sharing key or backend key by its hash, which compares just as well. */
 const shortenKey = (text: string): string => (text.length > MAX_KEY_LENGTH ? `sha256:${hash('sha256', text)}` : text)
 
 /** This is the limit of a Gateway's addresses. Further externalIPs are ignored, because each costs the controller work. */

@@ -11,7 +11,7 @@ import { FIRST_WINDOW, resizeWindow, Slots } from './window.ts'
 
 /** The API server is told a write's timeout too, so that it does not apply the write long after we have given up. */
 const WRITE_TIMEOUT_MS = 10_000
-/** A request fails after this long without a byte. */
+/** A request fails after this long without a byte. A watch has its own timeout once its response has begun. */
 const IDLE_TIMEOUT_MS = 30_000
 const MAX_CONCURRENT_READS = 16
 /** How often a GET is retried if its response breaks off. */
@@ -105,7 +105,7 @@ export class ApiClient {
     return this.#options.connection.namespace
   }
 
-  /** Checks at once whether the server lives, and moves to another one if it does not. */
+  /** Pings the server at once, so that a dead one is left sooner. It does nothing over HTTP/1.1, or with `isPatient`. */
   ping(): void {
     this.#transport.ping()
   }

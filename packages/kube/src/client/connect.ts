@@ -10,7 +10,10 @@ import { inCluster } from './kubeconfig/in-cluster.ts'
 import { type KubeconfigContext, readKubeconfig } from './kubeconfig/read-kubeconfig.ts'
 
 export interface ConnectOptions {
-  /** The path of a kubeconfig. Without it the order is KUBECONFIG, the pod's service account, and `~/.kube/config`. */
+  /**
+   * The path of a kubeconfig. Without it KUBECONFIG counts, then the pod's service account or `~/.kube/config` (see
+   * `interactive`).
+   */
   readonly kubeconfig?: string | undefined
   readonly context?: string | undefined
   readonly env: NodeJS.ProcessEnv

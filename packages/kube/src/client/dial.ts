@@ -18,8 +18,8 @@ export const CONNECT_WITHIN_MS = 10_000
 /** The waits between tries. The last one repeats. */
 const STAGGER_MS = [250, 250, 250, 250, 1_000]
 /**
- * After these errors the next attempt starts at once. They come from a node whose API server has crashed, or from a router that
- * has lost the node.
+ * After these errors the next attempt starts at once, up to MAX_REFUSALS. They come from a node whose API server has crashed, or
+ * from a router that has lost the node.
  */
 const REFUSAL_CODES: ReadonlySet<string | undefined> = new Set(['ECONNREFUSED', 'EHOSTUNREACH'])
 /**

@@ -13,14 +13,14 @@ import { connectionFault } from './tls-fault.ts'
 
 const PING_EVERY_MS = 1_000
 const LATE_AFTER_MS = 400
-/** A ping also gets this many round-trip times before it is late, which matters for a distant server. */
+/** A ping is late after the larger of this many round-trip times and LATE_AFTER_MS, capped at half of SILENT_AFTER_MS. */
 const LATE_AFTER_TRIPS = 4
 const SILENT_AFTER_MS = 5_000
 /** HTTP/2's own window of 64 kB would make a list wait for a round trip sixteen times per megabyte. */
 const WINDOW_BYTES = 1_048_576
 
 export interface Http2Events {
-  /** A ping is overdue. `answered` is aborted when the server is heard after all. */
+  /** A ping is overdue. `answered` is aborted when the server is heard after all, or the pings stop. */
   late(answered: AbortSignal): void
   /** The server has sent nothing for SILENT_AFTER_MS after a ping. */
   silent(): void
@@ -125,7 +125,7 @@ export class Http2Link implements Link {
     })
   }
 
-  /** Pings now, unless a ping is under way. */
+  /** Pings now, unless a ping is under way, pings are off, or the connection is not in service. */
   ping(): void {
     const mayPing = this.#sendsPings && !this.#isRetired && !this.#session.destroyed && !this.#session.connecting
     if (this.#pendingPing !== undefined || !mayPing) return
@@ -196,7 +196,7 @@ export class Http2Link implements Link {
     })
   }
 
-  /** The first stream starts the pings and references the session. An idle connection has neither, so that a command can exit. */
+  /** The first stream references the session, and starts the pings if they are on. An idle connection lets a command exit. */
   #onStreamOpened(): void {
     if (this.#openStreams++ > 0) return
     this.#session.ref()

@@ -17,12 +17,12 @@ import type { ReadApiOptions } from './read-api.ts'
 const POLL_INTERVAL_MS = 10_000
 /** The server ends each watch after 20 to 22 s, so a longer silence proves that the watch is dead, even behind a proxy that answers pings. */
 const TIMING: Timing = { watchSeconds: 20, idleTimeoutMs: 28_000 }
-/** A kind is reported as unread after this long without data from the server, whatever the cause. */
+/** A kind is reported as unread after this long without data from the server, unless it is optional and absent. */
 const OUTDATED_MS = 27_000
 const DEAD_WATCH = { why: 'Unavailable', message: 'a watch has stopped delivering changes' } as const
 
 export interface FollowedApi extends FollowedFacts {
-  /** Gives up all watches, which may be half-open. Each kind is unread until it was listed again. */
+  /** Gives up the watches that seem to work, because they may be half-open. Their kinds are unread until listed again. */
   relist(): void
 }
 

@@ -13,8 +13,9 @@ export interface LookUpOptions {
 }
 
 /**
- * Fetches single Services that the watch of LoadBalancers no longer shows, or that only a claim names. Such a Service is deleted
- * or has another type. The GET is retried until the server answers, because a failure does not prove a deletion.
+ * Fetches single Services that the watch of LoadBalancers no longer shows, or that only a claim names. Such a Service may be
+ * deleted or have another type. The GET is retried until it brings the Service or NotFound, because other failures do not prove a
+ * deletion.
  */
 export class ServiceLookUps {
   readonly #options: LookUpOptions

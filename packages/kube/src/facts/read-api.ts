@@ -21,7 +21,10 @@ export interface ReadApi {
   readonly unread: readonly Unread[]
 }
 
-/** Lists each kind once, without a watch or a write. A kind whose list fails is returned in `unread`. */
+/**
+ * Lists each kind once, without a watch or a write. A kind whose list fails is returned in `unread`, but a missing BGP kind, and
+ * a missing or forbidden ServiceCIDR, count as empty.
+ */
 export async function readApi(options: ReadApiOptions): Promise<ReadApi> {
   const { namespace, backsUpServices } = options
   const facts = new ApiFacts({ namespace, backsUpServices, changed() {}, emptied() {}, newService() {}, lookUp: undefined })

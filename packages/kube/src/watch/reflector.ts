@@ -65,7 +65,7 @@ export class Reflector {
   readonly #options: ReflectorOptions
   readonly #stop = new AbortController()
   readonly #firstList = Promise.withResolvers<void>()
-  /** Resolved when the next list completes, or the server lacks or forbids the kind. */
+  /** Resolved when the next list completes, the server lacks or forbids the kind, or the reflector stops. */
   #nextList = Promise.withResolvers<void>()
   /** Aborting it cuts the current backoff short. */
   #backoffAbort = new AbortController()
@@ -91,7 +91,7 @@ export class Reflector {
     this.#options = options
   }
 
-  /** Resolves after the first full list. */
+  /** Resolves after the first full list, or when an optional kind is found absent. */
   get read(): Promise<void> {
     return this.#firstList.promise
   }
@@ -101,7 +101,7 @@ export class Reflector {
     return this.#newest
   }
 
-  /** Whether the server did not have the kind at the last attempt. */
+  /** Whether an optional kind (see `absent`) got a 404, or a 403 with `mayBeForbidden`, and has not been listed since. */
   get isAbsent(): boolean {
     return this.#isAbsent
   }

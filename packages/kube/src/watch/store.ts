@@ -15,7 +15,7 @@ export interface ObjectStoreOptions<V> {
   readonly emptied: (lost: { readonly lost: number; readonly rewound: boolean } | undefined) => void
   /** Called before an object goes back to an older version, which only a restore of etcd causes. */
   readonly restored?: (() => void) | undefined
-  /** Called before an object counts as deleted; if it returns false, the object stays until `drop`. */
+  /** Called before a watch event or a list removes a cached object. If it returns false, the object stays. */
   readonly mayDelete?: ((key: string) => boolean) | undefined
 }
 
@@ -38,7 +38,8 @@ interface Tombstone {
 
 /**
  * The cache of one kind, by `namespace/name` or name. Objects arrive from lists, watches, GETs and the responses to our own
- * writes, in any order, and the highest resourceVersion wins. An unparsable object keeps its last valid view.
+ * writes, in any order. The highest resourceVersion wins, except after a restore of etcd. An unparsable object keeps its last
+ * valid view.
  */
 export class ObjectStore<V> implements Sink {
   readonly #options: ObjectStoreOptions<V>
@@ -221,7 +222,7 @@ export interface Sink {
    * request.
    */
   put(object: unknown, listedAt?: string): void
-  /** Objects without a `put` since `begin` are gone. */
+  /** Ends a list. Objects without a `put` since `begin` are gone, unless they were written after the list's `version`. */
   end(version: string): void
   remove(object: unknown): void
 }

@@ -18,7 +18,7 @@ export interface EventRecorderOptions {
   readonly client: Pick<ApiClient, 'request'>
   readonly clock: Clock
   readonly wallNow: () => number
-  /** The namespace in which Clarion is installed. It gets the events that are about no Service, pod or Node. */
+  /** The namespace in which Clarion is installed. It gets the events that are not about a Service, pod or Node. */
   readonly namespace: string
   readonly source: EventSource
   readonly instance: string

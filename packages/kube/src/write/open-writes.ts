@@ -36,7 +36,7 @@ export interface WriterOptions {
    * Unavailable.
    */
   readonly mayWrite?: (() => string | undefined) | undefined
-  /** Returns the timeout of a write that needs the Lease, in milliseconds. The API server is told this timeout too. */
+  /** Returns the timeout of a write that needs the Lease, in milliseconds. The client caps it, and tells the API server too. */
   readonly writeWithin?: (() => number) | undefined
 }
 

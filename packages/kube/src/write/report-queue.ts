@@ -4,7 +4,10 @@ import type { Clock } from '@clarion/program/clock'
 import { type Backoff, backoffMs } from '../client/backoff.ts'
 import { MAX_IN_FLIGHT, Slots } from '../client/window.ts'
 
-/** The limit is the same as for watches, so that statuses catch up as soon after an outage as the cache does. */
+/**
+ * This backoff's limit equals that of FAST_BACKOFF, which watches use, so that statuses catch up as soon after an outage as the
+ * cache does.
+ */
 const OUTAGE_BACKOFF: Backoff = { first: 1_000, longest: 10_000 }
 const PAUSE_AFTER_FAILURE_MS = 1_000
 
@@ -29,9 +32,9 @@ interface Entry {
 }
 
 /**
- * A work queue that keeps only the newest write of each object, and retries it until it succeeds. The caller gets the outcome of
- * the first try. If the server is unavailable, the retry follows within seconds. After any other failure, `Refusals` schedules
- * it.
+ * A work queue that keeps only the newest write of each object, and retries it until it succeeds or its `Report` ends it. The
+ * caller gets the outcome of the first try. Retries during an outage have their own backoff. Once a write has failed otherwise,
+ * `Refusals` schedules them.
  */
 export class ReportQueue {
   readonly #clock: Clock

@@ -57,7 +57,7 @@ export class Restorer {
 
   /**
    * Protects the object that a write has returned: `restore` is called if it is deleted or fails `isIntact`, which by default
-   * compares the status. The first call starts the watch.
+   * compares the status. The first call starts the watch. See `shareWatch` for the exceptions.
    */
   keep(name: string, object: unknown, restore: () => void, isIntact = hasStatus(at(object, 'status'))): void {
     // The response to our write can arrive after the watch has reported the deletion. So only a new uid cancels the pending

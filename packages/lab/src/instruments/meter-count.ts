@@ -20,7 +20,10 @@ export interface MeterResult {
 export interface Outage {
   /** When the first lost packet was sent. */
   readonly from: number
-  /** Milliseconds between that packet and the one before. A long pause means that the meter was late, so `from` is imprecise. */
+  /**
+   * Milliseconds between sending the first lost packet and its predecessor. A long pause means that the meter was late, so `from`
+   * is imprecise.
+   */
   readonly pause: number
   /** When the packet after the last lost one was answered, or undefined if there is no such answer. */
   readonly until: number | undefined

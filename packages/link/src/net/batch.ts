@@ -6,7 +6,7 @@
 import type { NativeSocket } from './native.ts'
 
 const FIELDS_PER_MESSAGE = 9
-/** The sockaddr of the sender stands before each message. */
+/** The room for the sender's sockaddr before each message. It must equal SENDER_BYTES in native/reader.c. */
 const SENDER_BYTES = 32
 
 /** One message of the batch being read. `bytes` and `sender` are views into memory that the next batch overwrites. */

@@ -38,9 +38,9 @@ const RECEIVE_BUFFER_BYTES = 1 << 20
 const LINK_CHECK_INTERVAL_MS = 200
 
 /**
- * Opens an AF_PACKET socket on this thread's event loop, in its network namespace. No call waits for the RTNL lock or an RCU
- * grace period. The kernel starts timestamping a moment after the machine's first socket has asked for it, and until then all
- * frames seem new. Throws LinkFault: ADDON_MISSING, ADDON_UNUSABLE, SOCKET_REFUSED, LINK_GONE.
+ * Opens an AF_PACKET socket on this thread's event loop, in its network namespace. Waits for the RTNL lock or an RCU grace period
+ * are left to other threads. The kernel starts timestamping a moment after the machine's first socket has asked for it, and until
+ * then all frames seem new. Throws LinkFault: ADDON_MISSING, ADDON_UNUSABLE, SOCKET_REFUSED, LINK_GONE.
  */
 export const openPacketSocket: OpenPacketSocket = (link, options) => openOn(backgroundClock, link, options)
 

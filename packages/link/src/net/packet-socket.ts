@@ -53,8 +53,8 @@ export interface PacketSocket {
   /** Returns false if the kernel refused it (link down, queue full). */
   send(frame: Uint8Array): boolean
   /**
-   * Sends and caches the answer to a frame. Call it from inside `onFrame`. Later frames with the same bytes are answered from the
-   * cache before `onFrame`, which takes half the time. For such a frame `encode` is not called.
+   * Sends the answer to a frame. Call it from inside `onFrame`. Later frames with the same bytes may be answered from a cache
+   * before `onFrame` (native/answers.c), which takes half the time. For such a frame `encode` is not called.
    */
   answer(encode: () => Uint8Array): boolean
   /** Clears the cache of answers. Call it whenever an answer may have changed. */
@@ -67,7 +67,10 @@ export interface PacketSocket {
    */
   join(group: Mac): void
   leave(group: Mac): void
-  /** Makes the kernel drop the multicast frames that fail the filter, without counting them. With undefined, all pass. */
+  /**
+   * Makes the kernel drop the multicast frames that fail the filter, without counting them. With undefined, all pass. Do not
+   * combine it with `match`: each replaces the socket's one BPF program.
+   */
   filterGroups(filter: GroupFilter | undefined): void
   /** Delivers the waiting frames now, for a decision that must not miss any of them. From inside `onFrame` it does nothing. */
   receive(): void

@@ -22,12 +22,12 @@ export interface WatchIpSettingsOptions {
   readonly clock?: Clock | undefined
 }
 
-/** The settings are relisted this often even without an event, because events can be lost silently. */
+/** The settings are relisted after this time even without an event, which can be lost silently. PAUSE_FACTOR may extend it. */
 const RELIST_INTERVAL_MS = 10_000
 /** Events come in bursts. The first causes a listing at once, and later listings begin at least this far apart. */
 const MIN_LIST_INTERVAL_MS = 1_000
 /**
- * The next listing also waits for this many times the duration of the last one, to bound the CPU use. A router may have a million
+ * The next listing waits at least this many times the duration of the last one, to bound the CPU use. A router may have a million
  * routes, and an IPVS node 10,000 addresses.
  */
 const PAUSE_FACTOR = 20

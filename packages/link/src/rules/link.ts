@@ -9,7 +9,7 @@ export interface IpSettings {
   readonly gateways: readonly Ip[]
   /** The default routes that are alive and apply to all traffic, each with its table and metric. */
   readonly defaultRoutes?: readonly DefaultRoute[]
-  /** The subnets that the main routing table reaches directly, and by this link before any other. */
+  /** The subnets that the main routing table reaches directly, and by this link first. `decodeSubnet` skips some routes. */
   readonly routed?: readonly LinkAddress[]
 }
 

@@ -37,7 +37,7 @@ const RTA_VIA = 18
 const RTN_UNICAST = 1
 export const RT_TABLE_MAIN = 254
 const RTNH_F_DEAD = 1
-/** RTPROT_KERNEL, BOOT, STATIC, RA and DHCP. The many routes of routing daemons are not decoded. */
+/** RTPROT_KERNEL, BOOT, STATIC, RA and DHCP. `decodeSubnet` skips the many routes of routing daemons. */
 const LOCAL_PROTOCOLS = [2, 3, 4, 9, 16]
 
 export interface LinkAddress {

@@ -28,7 +28,7 @@ const RTM_GETADDR = 22
 const RTM_NEWROUTE = 24
 const RTM_GETROUTE = 26
 export const RTMGRP_LINK = 0x1
-/** Addresses and routes of IPv4 and IPv6. */
+/** The netlink groups for events of IPv4 and IPv6 addresses. */
 export const RTMGRP_ADDRESSES = 0x10 | 0x100
 export const RTMGRP_ROUTES = 0x40 | 0x400
 /**
@@ -39,7 +39,7 @@ const RTEXT_FILTER_SKIP_STATS = 8
 
 interface Envelope {
   readonly sequence: number
-  /** NLM_F_MULTI: the message is part of a dump, and no event. */
+  /** NLM_F_MULTI: the message is part of a dump, rather than an event. */
   readonly multi: boolean
   /** NLM_F_DUMP_INTR: the objects changed during the dump, so it may lack some. */
   readonly interrupted: boolean

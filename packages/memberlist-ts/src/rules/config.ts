@@ -7,7 +7,7 @@ export interface Config {
   readonly indirectChecks: number // how many members are asked to ping a target that has not answered
   readonly retransmitMult: number // scales how often a broadcast is sent (timing.ts)
   readonly suspicionMult: number // scales the shortest time from suspect to dead (timing.ts)
-  readonly suspicionMaxTimeoutMult: number // the longest such time, as a multiple of the shortest
+  readonly suspicionMaxTimeoutMult: number // the longest time from suspect to dead, as a multiple of the shortest
   readonly pushPullInterval: number
   readonly probeTimeout: number
   readonly probeInterval: number

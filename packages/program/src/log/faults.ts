@@ -8,7 +8,7 @@ import type { Fields, Log, Severity } from './log.ts'
  */
 const OVER_AFTER_MS = 150_000
 const SWEEP_INTERVAL_MS = 30_000
-/** Further faults are not tracked, so their lines are printed each time, up to the log's own rate limit. */
+/** Faults beyond this number are not tracked, so their lines are printed each time, up to the log's own rate limit. */
 const MAX_FAULTS = 1_000
 
 interface Fault {
@@ -21,7 +21,7 @@ interface Fault {
 }
 
 /**
- * Wraps a log so that a line that keeps recurring is printed only once. When it stops recurring, a second line says so:
+ * Wraps a log so that a recurring line above debug level is printed only once. When it stops recurring, a second line says so:
  *
  *     warn  not joined     {address: '192.0.2.12'}
  *     info  fault is over  {fault: 'not joined', address: '192.0.2.12', times: 240, seconds: 1200}

@@ -7,7 +7,7 @@ export interface CommonMetrics {
   readonly updates: Counter
   readonly updateErrors: Counter
   readonly configLoaded: Gauge
-  /** 1 while a configuration is refused and an older one is in force. */
+  /** 1 while any part of the configuration is refused. A speaker also sets it while vanished objects stay in force. */
   readonly configStale: Gauge
   /** Counts a denied request for metrics. */
   metricsRefused(reason: string): void

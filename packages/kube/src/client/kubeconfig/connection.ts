@@ -35,7 +35,7 @@ export interface Source<T> {
   forget(): void
 }
 
-/** Short enough, because tokens and CAs rotate hourly or less often. */
+/** How long `rotating` caches a value. That is short enough, because tokens and CAs rotate hourly or less often. */
 const CACHE_TTL_MS = 10_000
 
 /** Caches the result of `fetch` for CACHE_TTL_MS. If a later fetch fails, the cached value stays in use. */

@@ -10,8 +10,8 @@ import { codeOf } from '@clarion/program/error-of'
 import type { KubeconfigCluster, LoginPlugin } from './read-kubeconfig.ts'
 
 /**
- * The timeouts of a plugin that may not prompt; one that may has none. At a terminal it is long, because the plugin can still
- * open a browser.
+ * The timeouts of a plugin that is not allowed to prompt. At a terminal it gets more time, because it can still open a browser.
+ * An interactive plugin has no timeout.
  */
 const LOGIN_TIMEOUT_MS = { unattended: 30_000, atTerminal: 300_000 }
 

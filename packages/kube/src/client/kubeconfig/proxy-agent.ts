@@ -9,9 +9,9 @@ import type { Tls } from './connection.ts'
 interface ProxyAgent extends Agent {
   /** The options for the connection to the API server. They override those of a request. */
   options?: ConnectionOptions
-  /** hpagent connects to the proxy with these. */
+  /** The options with which hpagent connects to the proxy. */
   proxyRequestOptions?: RequestOptions & ConnectionOptions
-  /** socks-proxy-agent connects to the proxy with these. */
+  /** The options with which socks-proxy-agent connects to the proxy. */
   socketOptions?: object
   keepAlive?: boolean
   createSocket?: (request: unknown, options: unknown, done: (error: unknown, socket?: unknown) => void) => void
