@@ -1,4 +1,7 @@
-/** The whole page `/metrics` of the programs after one failover. Check each new value against this story before you accept it. */
+/**
+ * The whole page `/metrics` of the programs after one failover. Check each new value against this story before you accept it. The
+ * controller runs without an election here, so series that only the election sets are missing.
+ */
 import { beforeAll, describe, expect, test } from '@jest/globals'
 import { openScrapedCluster, type ScrapedCluster } from './scraped-cluster.ts'
 
