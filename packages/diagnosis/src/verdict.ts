@@ -22,6 +22,7 @@ const cannotTell = (message: string): Verdict => ({ outcome: 'CannotTell', messa
  */
 export function evaluateService(explanation: Omit<Explanation, 'verdict'>, cause?: string, problem = cause): Verdict {
   const { service, addresses, decision, announcement, bgp } = explanation
+  // `decision.no` is the reason why the controller refuses or ignores the Service.
   if (addresses.length === 0)
     return fails(`${service} has no external IP: ${decision.no?.message ?? cause ?? 'the controller has not assigned one yet'}.`)
   if (decision.decision === 'NotOurs')
@@ -30,7 +31,7 @@ export function evaluateService(explanation: Omit<Explanation, 'verdict'>, cause
   const untested = (state: string) =>
     cannotTell(`${service} ${state}; to test a connection, run clarion explain ${service} --connect.`)
   const nodes = nameSome([...new Set(announcement.owners.flatMap(({ node }) => node ?? []))])
-  // A computed election only says which node should answer. In each part, `no` is the reason why it does not announce.
+  // A computed election only says which node should answer. `no` is the reason why layer 2 or BGP does not announce, or null.
   const isAnnouncedInLayer2 = nodes !== '' && announcement.from !== 'computed' && announcement.no === null
   const isSentByBgp = bgp?.no === null
   const but = problem === undefined ? '' : `, but ${problem}`
@@ -77,7 +78,7 @@ export const describeFault = (finding: CheckFinding): string =>
 export interface Examination {
   readonly verdict: Verdict & { readonly untested: { readonly checks: readonly string[]; readonly services: readonly string[] } }
   readonly findings: readonly FindingLine[]
-  /** The Services that have no address, or that no node announces. */
+  /** The Services with a problem that leaves them without an address, a ready pod, or a node that announces them. */
   readonly down: readonly string[]
   /** The number of announced Services. */
   readonly announced: number
@@ -111,7 +112,7 @@ export function evaluateInstallation(
   return { verdict: { ...verdict, untested }, findings, down, announced: announced?.length ?? 0, connections }
 }
 
-/** Returns the verdict of the worst test connection. It is "Works" only if none left a doubt. */
+/** Returns the verdict of the worst test connection. "Works" requires that every test has that verdict. */
 function evaluateConnections(
   connections: readonly Attempt[],
   announced: readonly string[] | undefined,

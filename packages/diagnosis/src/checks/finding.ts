@@ -32,7 +32,10 @@ export interface Finding {
   readonly why?: string
   /** A complete line that `doctor` prints in place of "name: state: message". */
   readonly line?: string
-  /** `doctor` merges the findings of one row of table.ts that have the same level and key, even if their messages differ. */
+  /**
+   * `doctor` merges the findings of one entry in `CHECKS` that have the same level and key, even if their messages differ. The
+   * key is ignored for a finding that another one explains.
+   */
   readonly groupKey?: string
 }
 

@@ -1,6 +1,7 @@
 /**
- * The type of a row in table.ts, and helpers that build rows. A row looks for one kind of fault, and may name earlier rows as its
- * causes. For example, the row `waiting` finds Services without an IP, and `no-leader` can be the cause of that.
+ * A "row" is one entry of `CHECKS` in table.ts. This file has its type, and helpers that build one. A row looks for one kind of
+ * fault, and may name earlier rows as its causes. For example, the row `waiting` finds Services without an IP, and `no-leader`
+ * can be the cause of that.
  */
 
 import { countOf } from '@clarion/ui'
@@ -40,7 +41,9 @@ export interface Row<Kind extends string> {
    * the row has `otherwise`.
    */
   readonly needs?: readonly Kind[]
-  /** Returns the findings to add, usually an "ok", if no row with this `check` has found a problem so far. */
+  /**
+   * Returns the findings to add, usually an "ok". It is skipped once this row or an earlier one with its `check` has a problem.
+   */
   readonly otherwise?: Find
   /**
    * Words what the row's notes and warnings leave open, such as "Perhaps no load balancer announces shop/web." `doctor` adds this
@@ -71,7 +74,10 @@ export const always: Explains = () => true
 export const sameSubject: Explains = ({ name }) => (name === undefined ? [] : [name])
 /** Explains a finding about a Service by a problem with one of that Service's IPs. */
 export const itsAddress: Explains = ({ name = '' }, { connection }) => connection.facts.services.get(name)?.ips ?? []
-/** Explains the findings whose `why` is one of these reasons. */
+/**
+ * Builds an entry of `causes`: the earlier row's problems explain a finding if that finding's `why` is among `reasons`. Pass
+ * `undefined` to match findings without a `why`.
+ */
 export const forReason =
   (...reasons: readonly (string | undefined)[]): Explains =>
   ({ why }) =>
@@ -79,12 +85,12 @@ export const forReason =
 
 type FindOnMachine = (machine: Machine, evidence: Evidence) => Finding | readonly Finding[]
 
-/** The row of a check of this machine. */
+/** Builds a row that checks the machine on which the command runs. It finds nothing if that machine was not probed. */
 export function onMachine(check: string, findOnMachine: FindOnMachine): Omit<Row<never>, 'causes'> {
   const find: Find = (evidence) => (isUnread(evidence.machine) ? [] : [findOnMachine(evidence.machine, evidence)].flat())
   return { check, find, isLocal: true }
 }
 
-/** The row of a check whose problems count only if this machine may be a node. */
+/** Like `onMachine`, but problems become skipped checks if the machine is known not to be a node. */
 export const onNode = (check: string, findOnMachine: FindOnMachine): Omit<Row<never>, 'causes'> =>
   onMachine(check, (machine, evidence) => excuseOutsideCluster([findOnMachine(machine, evidence)].flat(), machine))

@@ -45,7 +45,7 @@ function findWithCauses(evidence: Evidence, onlyLocal: boolean): readonly CheckF
   const problems = new Map<string, Problems>()
   const failedChecks = new Set<string>()
   const kinds = (Object.keys(CHECKS) as CheckKind[]).filter((kind) => !onlyLocal || CHECKS[kind].isLocal)
-  const isInScope = ({ is, name = '' }: Finding): boolean => is !== 'service' || evidence.includes(name)
+  const isInScope = ({ is: subjectKind, name = '' }: Finding): boolean => subjectKind !== 'service' || evidence.includes(name)
   return kinds.flatMap((kind) => {
     const { check, find, needs, otherwise } = CHECKS[kind]
     const addKindAndCauses = (finding: Finding): CheckFinding => ({
@@ -120,7 +120,7 @@ function groupAlike(findings: readonly CheckFinding[]): readonly (readonly Check
   return [...Map.groupBy(findings, groupKeyOf).values()]
 }
 
-/** Findings with the same words become one line, which names their subjects. */
+/** Merges findings with the same words or `groupKey` into one line, which names their subjects. */
 export function mergeIntoLines(findings: readonly CheckFinding[]): readonly FindingLine[] {
   return groupAlike(findings).flatMap((alike) => {
     const names = [...new Set(alike.flatMap(({ name }) => name ?? []))]

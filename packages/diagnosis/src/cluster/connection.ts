@@ -46,7 +46,7 @@ export const REQUIRED_KINDS: readonly WatchedKind[] = [
 const ANNOUNCEMENT_KINDS: readonly WatchedKind[] = ['EndpointSlice', 'Node', 'Pod', 'ServiceL2Status']
 /** The kinds that describe the cluster's own networks, which a pool should not overlap. */
 const CLUSTER_NETWORK_KINDS: readonly WatchedKind[] = ['ServiceCIDR']
-/** The kinds that `connectCluster` lists for every command. */
+/** The kinds that `connectCluster` lists at an API server, besides those that a command adds. */
 export const COMMON_KINDS = [...REQUIRED_KINDS, ...ANNOUNCEMENT_KINDS, ...CLUSTER_NETWORK_KINDS]
 const LEASE_TIMEOUT_MS = 30_000
 
@@ -138,7 +138,7 @@ export async function connectFolder(path: string, options: ClusterOptions): Prom
   }
 }
 
-/** Creates the API client. A command that watches (`follows`) must notice a dead server soon. Other commands wait longer. */
+/** Creates the API client. With `follows`, for a command that watches, it gives up on a dead server sooner. */
 export function connectClient({ kubeconfig, context }: ClusterOptions, { follows = false } = {}): Promise<ApiClient> {
   const userAgent = `clarion-cli/${VERSION}`
   return connectApi({ kubeconfig, context, env: process.env, interactive: true, isPatient: !follows, userAgent }).catch(

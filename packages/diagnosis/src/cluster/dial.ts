@@ -33,7 +33,7 @@ export async function dial(
   return result
 }
 
-/** Tries the gossip port of a node, and then that of its kubelet. Returns the better result. */
+/** Tries the gossip port of a node, and if that fails, the port of its kubelet. Returns the better result. */
 export async function dialNode(node: { readonly ip: Ip; readonly gossipPort?: number | undefined }): Promise<DialResult> {
   const gossipResult = await dial(node.ip, node.gossipPort ?? GOSSIP_PORT, DIAL_WITHIN_MS)
   if (gossipResult === 'accepted') return gossipResult

@@ -26,7 +26,7 @@ const CONFIRM_EVERY_MS = 300
 const expiresAfterMs = ({ seconds }: LeaseView): number => 1_000 * (Math.min(seconds, LEAD_TIMES.longest) + LEAD_TIMES.shortest)
 
 export interface FollowedLease {
-  /** The Lease as last read. If it has expired, `holder` is empty. */
+  /** The result of the last poll, or undefined if that failed. If the Lease has expired, `holder` is empty. */
   lease: ClusterConnection['lease']
   /** Why the API server does not answer, or undefined while it does. */
   whyUnreachable: string | undefined

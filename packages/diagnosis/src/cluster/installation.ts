@@ -137,7 +137,7 @@ export async function listPrograms(client: Client, namespace?: string): Promise<
   return programs
 }
 
-/** Returns the role of a pod or its template in any phase, unless it is of another project that has the same labels. */
+/** Returns the role of a pod or pod template of MetalLB or Clarion, even of an ended pod. For other projects it is undefined. */
 export function findRole(podOrTemplate: unknown): string | undefined {
   const { data } = template.safeParse(podOrTemplate)
   const labels = data?.metadata.labels ?? {}

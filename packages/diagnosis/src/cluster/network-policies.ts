@@ -32,7 +32,7 @@ type Match = 'yes' | 'perhaps' | 'no'
 
 export interface Policy {
   readonly name: string
-  /** False if the policy's selector was not read, so that the policy may be meant for other pods. */
+  /** Whether the policy's selector was read, and may match a pod of the Service. If false, the policy may be for other pods. */
   readonly selectsPods: boolean
   /** No rule opens the port, so every client fails like this machine. Otherwise the policy may admit other clients. */
   readonly admitsNobody?: boolean

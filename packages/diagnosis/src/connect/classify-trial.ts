@@ -41,7 +41,7 @@ const OTHER_IP_RESULTS = {
   unanswered: 'accepts none',
   untested: 'was not tested',
 }
-/** The texts for a connection that opens but gets no proper reply, by its `Reply`. */
+/** The texts for a connection that opens but gets no proper reply, by its `Reply`. `seen` words the symptom. */
 const BAD_REPLIES: Readonly<Record<string, { readonly seen: string; readonly caveat: string; readonly remedy: string }>> = {
   'plain HTTP': {
     seen: 'the server answers TLS with plain HTTP',
@@ -239,7 +239,7 @@ function classifyDns(trial: Trial, failure: Failure): Classified {
   return { verdict, caveat, place, message, remedy: `check which clients the server accepts. Then ${remedy}` }
 }
 
-/** Classifies a port that accepts only some connections. There is no caveat: no intended filter passes a client at random. */
+/** Classifies a port that accepts only some connections. That is a sure failure: an intended filter would block all of them. */
 function classifyErratic(trial: Trial, failure: Failure): Classified {
   const { place, because, remedy: test } = findCause(trial, failure)
   const snatAdvice = adviseOnSourceNat(trial, failure)

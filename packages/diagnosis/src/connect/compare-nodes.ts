@@ -30,7 +30,7 @@ export async function compareNodes(
   const broken = failing.find((node) => used.includes(node))
   if (broken === undefined || serving.length === 0) return undefined
   const successors = usedWithout(broken).filter((node) => nodes.includes(node))
-  // A move is advised only if the nodes that would take over were seen to work.
+  // Moving the IPs off the broken node is advised only if the tested nodes that would take over have all worked.
   if (successors.length === 0 || !successors.every((node) => serving.includes(node)))
     return { failing, serving, firstAid: undefined }
   const speaker = site.speakers.get(broken)

@@ -53,8 +53,8 @@ function inferRequest(name: string, port: number): Request | undefined {
 }
 
 /**
- * Chooses the protocol to speak: by `appProtocol`, or else by the port's name and number. Returns undefined if it cannot be
- * tested.
+ * Chooses the protocol to speak: by `appProtocol`, or else by the port's name and number. An unknown TCP protocol gives `none`.
+ * Returns undefined for a port that cannot be tested: SCTP, or UDP other than DNS.
  */
 export function chooseRequest({ protocol, appProtocol, name, port }: Omit<ServicePort, 'targetPort'>): Request | undefined {
   const request = (appProtocol === undefined ? inferRequest(name, port) : findByName(appProtocol)) ?? 'none'

@@ -12,7 +12,7 @@ export type Reply = (typeof REPLIES)[number]
 
 export interface ParsedReply {
   readonly reply: Reply
-  /** The DNS response code. No code counts as a failure, because an authoritative server rightly refuses the query. */
+  /** The DNS response code. Every code counts as a reply, even REFUSED, which an authoritative server rightly sends. */
   readonly dnsCode?: string
 }
 

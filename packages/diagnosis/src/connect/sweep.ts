@@ -20,7 +20,7 @@ const PACE = { headStartMs: 2_000, inSampleMs: 50, betweenServicesMs: 20 }
 const PROBABLY_RATE_LIMITED = 'Services that had worked failed at the same time, so a rate limit probably blocks this machine'
 const FAILED_EARLIER = 'an earlier connection failed, perhaps because of a rate limit or one broken pod'
 
-/** How thoroughly a Service is tested. `each node` tries each port too, and connects often enough to reach every node's pods. */
+/** How thoroughly a Service is tested. `each node` is `each port` with repeated connections, to reach the pods of more nodes. */
 export type Depth = 'one connection' | 'each port' | 'each node'
 export type OnProgress = (done: number, all: number) => void
 type Outcome = Trial | Untried

@@ -27,7 +27,7 @@ export interface Trial {
   /** The addresses of this machine. */
   readonly own: readonly OwnAddress[]
   readonly vantage: Vantage
-  /** The node that owns the IP. With BGP there is no owner, so this is a node with a pod of the Service. */
+  /** The node that gets the IP's traffic. Without a layer 2 owner it is any node, preferably one with a pod of the Service. */
   readonly node: Pick<NodeAddress, 'name' | 'ip'> | undefined
   /** The node accepted a connection to its own address. */
   readonly reachesNode: boolean

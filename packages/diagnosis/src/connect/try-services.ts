@@ -20,7 +20,7 @@ import { findNode, findVantage, type NodeAddress, reachNode } from './vantage.ts
 
 export const MAX_PORTS = 16
 export const PORTS_UNREAD = 'its ports could not be read from the API server'
-/** If only one port is tried, its protocol is chosen in this order. A reply to TLS proves the most. */
+/** If only one port is tried, TCP ports are preferred in this order, and UDP comes last. A reply to TLS proves the most. */
 const REQUESTS_BY_PREFERENCE = ['tls', 'http', 'dns', 'none']
 const ONE_CONNECTION = `Beyond a sample of ${SAMPLE_SIZE}, each Service got only one connection.`
 
@@ -155,8 +155,8 @@ const ratePort = (port: ServicePort): number =>
   port.protocol === 'UDP' ? REQUESTS_BY_PREFERENCE.length : REQUESTS_BY_PREFERENCE.indexOf(chooseRequest(port) ?? 'none')
 
 /**
- * Each port gets one connection. Then the lowest port that worked and the lowest that failed get more, up to `dials`. Ports whose
- * servers may ban clients get no more.
+ * Each port gets one connection. Then the lowest port that worked and the lowest that failed are brought to about `dials`. Ports
+ * whose servers may ban clients get no more.
  */
 async function tryPorts(
   dialOnce: (port: ServicePort) => Promise<ExchangeResult>,

@@ -7,7 +7,10 @@ import { type ClusterSurvey, listLost } from './survey.ts'
 
 const MAX_DIALLED_NODES = 50
 
-/** Takes the nodes whose speakers are lost. Returns those that show no sign of life, and that Kubernetes still takes for ready. */
+/**
+ * Dials up to MAX_DIALLED_NODES of the `lost` nodes that Kubernetes still takes for ready, and returns those that neither accept
+ * nor refuse a connection.
+ */
 export async function findLifeless(
   { speakers, nodes }: ClusterFacts,
   lost: readonly string[],

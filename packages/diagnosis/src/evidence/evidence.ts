@@ -50,14 +50,14 @@ export interface Inspection extends SpeakerStates {
   /** The pods and their flags. They replace `connection.installation`, which a long-running command reads only at its start. */
   readonly installation: Reading<Installation>
   readonly controllers: Reading<readonly ControllerState[]>
-  /** The workloads of the Services without a ready pod. */
+  /** The workloads of the Services without a ready pod. `readWorkloads` has a limit, so some Services may be missing. */
   readonly workloads: Workloads
   readonly neighbours: Reading<Neighbours>
   readonly calicoRouters: Reading<readonly CniRouter[]>
   /** The objects of frr-k8s. They are read only while a speaker reports that another program has its BGP session. */
   readonly frrConfigurations: Reading<readonly FrrConfiguration[]>
   readonly markingRole: Reading<{ readonly exists: boolean }>
-  /** The nodes with a lost speaker whose machines do not answer either. */
+  /** The nodes with a lost speaker that Kubernetes still takes for ready, but that did not answer a connection. */
   readonly lifeless: ReadonlySet<string>
   readonly backends: Reading<Backends>
 }
@@ -85,8 +85,8 @@ export const NOT_INSPECTED: Inspection = {
 }
 
 /**
- * Merges a survey and an inspection. The inspection may be older, so it is ignored for a node that was lost or has returned
- * since.
+ * Merges a survey and an inspection. The inspection may be older, so its speakers' states are dropped for nodes that are lost
+ * now, and its `lifeless` nodes count as dead only while they are still lost.
  */
 export function joinEvidence(survey: ClusterSurvey, inspection = NOT_INSPECTED): Evidence {
   const lost = listLost(survey.speakers.nodes)
@@ -147,6 +147,7 @@ export async function inspectCluster(survey: ClusterSurvey, answers: SpeakerStat
   }
 }
 
+/** The ClusterRole that lets the controller mark the pods of a lost node NotReady. */
 export const MARKING_ROLE = 'clarion-mark-pods'
 
 async function readMarkingRole(client: ApiClient): Promise<Inspection['markingRole']> {
@@ -180,8 +181,9 @@ export interface Sample {
 export interface ProbeOptions {
   /** Only this port is tried. */
   readonly port?: number | undefined
+  /** The results of the earlier rounds of `doctor --wait`. */
   readonly memory?: TrialMemory
-  /** No further round of `doctor --wait` follows. */
+  /** The deadline of `doctor --wait` has passed, or there is none, so no further round can follow. */
   readonly isLast?: boolean
   readonly onProgress?: OnProgress
 }

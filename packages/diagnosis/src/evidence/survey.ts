@@ -167,7 +167,10 @@ export function surveyOnce(
 export const listLost = (nodes: readonly NodeReport[]): readonly string[] =>
   nodes.filter(({ lost, version }) => lost !== null && version === null).map(({ name }) => name)
 
-/** Reports on each node with a speaker. One that answers us is not lost: if the others miss it, the gossip check says so. */
+/**
+ * Reports on each node with a speaker. A speaker that answers us counts as alive: if the others miss it, the gossip check says
+ * so.
+ */
 function listNodes({ facts }: ClusterConnection, states: readonly SpeakerState[]): readonly NodeReport[] {
   const summaries = new Map(states.map((state) => [state.node, summarizeState(state)]))
   // The pod of a removed Node stays for a minute.
@@ -176,6 +179,7 @@ function listNodes({ facts }: ClusterConnection, states: readonly SpeakerState[]
   )
   const names = [...new Set([...podNodes, ...summaries.keys()])].sort()
   const missed = findMissed(names, [...summaries.values()])
+  // The failed health checks by node. A speaker's direct answer wins over the report that it has written to the cluster.
   const health = believedHealth(facts, states)
   return names.map((name) => {
     const { version = null, links = [], missing = [] } = summaries.get(name) ?? {}

@@ -65,7 +65,8 @@ export async function explainService(
   const layer2 = await refineRefusal({ ...reported, candidates }, view, connection, decided.config)
   const routes = bgpPart(view, connection, decided, health)
   const bgp = routes && (await refineRefusal(routes, view, connection, decided.config))
-  // The lack of an L2Advertisement is no fault if BGP or another program announces the Service.
+  // The lack of an L2Advertisement is no fault if BGP or another program announces the Service. The field `no` has the reason why
+  // a protocol does not announce, or null.
   const isSentByBgp = bgp?.no === null
   const needsNoLayer2 = layer2.no?.why === 'NoMatchingAdvertisement' && (isSentByBgp || hasOtherAnnouncer(connection))
   const announcement = needsNoLayer2 ? { ...layer2, no: null } : layer2
@@ -102,6 +103,7 @@ function blameOtherAllocator(reason: Reason | null, findings: readonly CheckFind
 
 /** Returns the nodes that may get the Service's traffic, in layer 2 or by BGP. */
 function findEligibleNodes(candidates: readonly CandidatePart[], bgp: Explanation['bgp']): ReadonlySet<string> {
+  // `rank` is a node's position in the election, or null if it is not eligible.
   const rankedCandidates = candidates.filter(({ rank }) => rank !== null)
   const routesWithPeer = bgp?.routes.filter(({ peer }) => peer !== null) ?? []
   return new Set([...rankedCandidates, ...routesWithPeer].map(({ node }) => node))
@@ -133,7 +135,10 @@ async function gatherForService(
   return { ...evidence, sample, machine: await probeMachine(evidence, [], (await askLocalSpeaker(connection)).states[0]) }
 }
 
-/** Chooses the findings about a Service and its addresses. One that has a cause is replaced by that cause. */
+/**
+ * Chooses the findings about a Service and its addresses. One that has a cause is replaced by that cause. Topics with their own
+ * section in the output are left out.
+ */
 function chooseFindings({ key, ips }: ServiceView, findings: readonly CheckFinding[]): readonly CheckFinding[] {
   const own = findings.filter(({ name }) => name === key || ips.some((ip) => ip === name))
   const chosen = new Set(own.flatMap((finding) => (finding.causes.length > 0 ? finding.causes : finding)))

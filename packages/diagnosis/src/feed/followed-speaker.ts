@@ -22,7 +22,7 @@ export interface FollowerDeps {
   readonly wallNow: () => number
   /** The time between two requests to one speaker. */
   readonly pauseMs: () => number
-  /** A move has the same key each time that it is reported. */
+  /** Called when the speaker reports that an IP has changed its node. A repeated report of that move has the same key. */
   readonly onMove: (key: string, move: AddressMove) => void
   readonly onChange: () => void
   /** Called when the speaker confirms that nothing has changed. `since` is when it was heard before. */

@@ -27,7 +27,7 @@ export class MoveLog {
     this.#noteDropped(oldest.at(-1)?.[1].at)
   }
 
-  /** Deletes the moves that have turned out to be none, such as the first placement of a new IP. */
+  /** Deletes the entries that turned out not to be real moves, such as the first placement of a new IP. */
   retract(isWrong: (move: AddressMove) => boolean): void {
     for (const [key, move] of this.#byKey) {
       if (!isWrong(move)) continue
@@ -36,7 +36,7 @@ export class MoveLog {
     }
   }
 
-  /** Returns the groups of moves, newest first. */
+  /** Returns the latest MAX_GROUPS groups of moves, newest first. */
   list(): readonly Move[] {
     this.#grouped ??= groupMoves([...this.#byKey.values()].sort(byTime)).reverse()
     this.#noteDropped(this.#grouped[MAX_GROUPS]?.at)

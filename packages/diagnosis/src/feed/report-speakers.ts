@@ -35,6 +35,7 @@ export function reportSpeakers(
   const linkOwners = findLinkOwners([...heard.values()], missed)
   const standIns = Map.groupBy([...linkOwners.values()].flat(), ({ standsInFor }) => standsInFor)
   const heardAt = new Map(followed.map((speaker) => [speaker.testimony?.speaker.node ?? speaker.from, speaker.heardAt]))
+  // The failed health checks by node. A speaker's stream wins over the report that it has written to the cluster.
   const health = believedHealth(
     connection.facts,
     Array.from(heard.values(), ({ speaker }) => speaker),
@@ -151,8 +152,8 @@ const SESSION_OF_LOST_NODE = {
 } as const
 
 /**
- * Lists the BGP sessions, with those of lost nodes as Unknown. Such a node cannot report that they have ended, and Kubernetes
- * needs most of a minute to mark it NotReady.
+ * Lists the BGP sessions. Those that a lost node last reported as Up become Unknown: it cannot report that they have ended, and
+ * Kubernetes needs most of a minute to mark it NotReady.
  */
 function listLiveSessions(connection: ClusterConnection, nodes: readonly NodeReport[]): readonly PeerSession[] {
   const { facts, unread } = connection

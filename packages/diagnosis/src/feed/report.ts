@@ -7,7 +7,7 @@ import type { PeerSession } from '../reports/peers.ts'
 export interface SpeakersReport {
   /** The rows of `clarion owners`. ServiceL2Status objects speak for the nodes whose speakers cannot be asked. */
   readonly owners: readonly OwnerReport[]
-  /** Addresses for which several nodes have answered for longer than a handover takes. */
+  /** Addresses for which several nodes answer without knowing of each other, for longer than a change of owner takes. */
   readonly disagreements: readonly { readonly address: string; readonly nodes: readonly string[] }[]
   /** The nodes that have a speaker, by name. */
   readonly nodes: readonly NodeReport[]
@@ -33,7 +33,7 @@ export interface SpeakersReport {
 
 export interface NodeReport {
   readonly name: string
-  /** It is set if the other speakers miss this node. `since` is null if none of them saw it go. */
+  /** Set if most other speakers miss this node, unless its speaker just restarts. `since` is null if the time is unknown. */
   readonly lost: { readonly since: string | null } | null
   /** The other nodes that answer with this node's MAC while its speaker restarts. */
   readonly standIns: readonly string[]

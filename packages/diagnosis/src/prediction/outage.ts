@@ -31,11 +31,13 @@ export interface Outage {
 
 export interface NodeFailure extends Outage {
   readonly service: string
-  /** The node whose death is predicted. It is null if the user named none, and no worst node was found. */
+  /**
+   * The node whose death is predicted. It is null if the user named none, and the Service is unannounced or cannot be predicted.
+   */
   readonly node: string | null
 }
 
-/** The longest outage that needs no fix. `--strict` fails for a longer one. */
+/** `plan --node-failure --strict` fails for an outage that is longer than this. */
 export const ACCEPTED_SECONDS = 2
 
 export const isWorse = (a: Outage, b: Outage): boolean => a.seconds > b.seconds || (a.seconds === b.seconds && a.share > b.share)

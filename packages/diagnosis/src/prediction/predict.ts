@@ -19,9 +19,12 @@ import { describeSite, type Site, stopsControlPlane } from './site.ts'
 
 /** How long the controller needs to mark the pods of a dead node NotReady. bench/results/deaths.md has the measurements. */
 const MARKED_SECONDS = 3
-/** Marking takes longer if a control plane dies, because etcd and kube-controller-manager may have to elect new leaders first. */
+/**
+ * How long dead pods stay in use, although the controller marks them NotReady, if their node also ran a control plane. etcd and
+ * kube-controller-manager may have to elect new leaders first.
+ */
 const MARKED_CONTROL_PLANE_SECONDS = 21
-/** The default of kube-controller-manager's --node-monitor-grace-period. */
+/** How long Kubernetes needs to notice a dead node: the default of kube-controller-manager's --node-monitor-grace-period. */
 const NOTICED_SECONDS = 50
 /** Pods tolerate an unreachable node for five minutes by default. */
 const REPLACED_SECONDS = NOTICED_SECONDS + 300

@@ -21,13 +21,13 @@ export interface Site {
   readonly facts: AnnounceFacts
   readonly health: HealthByNode
   readonly backends: Backends
-  /** The running speakers on ready nodes, by node. */
+  /** The running speakers by node. Those on NotReady nodes are left out, unless `describeSite` got them as `revived`. */
   readonly speakers: ReadonlyMap<string, InstalledProgram>
   readonly controllers: readonly InstalledProgram[]
   /** The nodes that run an API server, and those that run etcd. Both are empty if the control plane runs elsewhere. */
   readonly controlPlanes: readonly string[]
   readonly etcdMembers: readonly string[]
-  /** marking.ts remembers here which pods it has chosen for a namespace and a dead node, because each choice reads the whole namespace. */
+  /** A cache of the pods that the controller would mark NotReady, by namespace and dead node. marking.ts fills it. */
   readonly markedPods: Map<string, ReadonlyMap<ServiceKey, readonly PodChoice[]>>
 }
 

@@ -42,6 +42,7 @@ export interface AddressRow {
   readonly closedByNetBox?: string
 }
 
+/** Formats a "stretch" of the address plan: consecutive IPs with the same use. */
 export function toAddressRow({ pool, stretch }: PlannedAddress): AddressRow {
   const { family, first, last, size, state, services, reservation, holding } = stretch
   const until = state === 'cool-down' ? holding?.claim?.cooldown?.until : reservation?.expires

@@ -49,10 +49,10 @@ export function reportedPart(
   const lanStates = states.filter(({ node }) => !inOtherSubnets.has(node))
   const lanReports = reports.filter(({ node }) => !inOtherSubnets.has(node))
   // The owner's answer counts; the others show whether they agree.
-  const [best, ...rest] = lanStates.toSorted((a, b) => Number(ownsAnAddress(b)) - Number(ownsAnAddress(a)))
+  const [best, ...otherStates] = lanStates.toSorted((a, b) => Number(ownsAnAddress(b)) - Number(ownsAnAddress(a)))
   const notes = silenceNotes(silent)
   if (best === undefined) return { silent: notes }
-  const disagreements = rest.filter((state) => !agree(state, best)).map(({ node }) => `${node} and ${best.node} disagree`)
+  const disagreements = otherStates.filter((state) => !agree(state, best)).map(({ node }) => `${node} and ${best.node} disagree`)
   const refusingStatus = findRefusingStatus(best, states, reports)
   const restarting = new Set(best.addresses.map(({ standsInFor }) => standsInFor))
   return {
@@ -220,6 +220,7 @@ export function computedPart(
   const rankOf = new Map(announcement.candidates.map((node, i) => [node, i + 1]))
   // The election says who should answer. The statuses say who does, as for `clarion owners`.
   const statusOwners = listStatusOwners(key, facts)
+  // Without a status, the owner is elected here. Nodes that report a failed health check (`believedHealth`) may then rank last.
   const candidates = explain(
     announcement,
     alive,

@@ -36,6 +36,7 @@ export function bgpPart(
   health = believedHealth(connection.facts),
 ): BgpPart | undefined {
   const { facts, unread } = connection
+  // `believedSessions` shows the sessions of a stopped speaker as down. `poolOfAll` finds the pool with all the Service's IPs.
   const sessions = facts.sessions && believedSessions(facts.sessions, facts.speakers)
   const pool = config && poolOfAll(service, config.pools)
   // `coverage` would stop at a matching L2Advertisement. Without them, 'OnlyBGP' means that a BGPAdvertisement matches.

@@ -63,9 +63,7 @@ export interface DecisionPart {
   readonly lost: Reason | null
   /** Why a PreferDualStack Service has one address only. */
   readonly additional: Reason | null
-  /**
-   * Whether each pool could serve the Service, in the order in which they are tried. It is empty if the Service keeps its IPs.
-   */
+  /** Whether each pool could serve the Service, in the order in which they are tried. It is empty for Kept and NotOurs. */
   readonly pools: readonly {
     readonly pool: string
     readonly says: string
@@ -138,10 +136,10 @@ const STANDINGS: Readonly<Record<string, string>> = {
   Unhealthy: 'unhealthy',
 }
 
-/** Words a node's role. An elected node is only the "first choice" until it is seen to announce: its speaker may be down. */
+/** Words a node's role. An elected node is only the "first choice" until a report confirms it, as its speaker may be down. */
 export function describeStanding({ node, standing }: CandidatePart, { from, owners }: AnnouncementPart): string {
-  const isSeen = from !== 'computed' && owners.some((owner) => owner.node === node)
-  return standing === 'Owner' && !isSeen ? 'first choice' : (STANDINGS[standing] ?? standing)
+  const isConfirmed = from !== 'computed' && owners.some((owner) => owner.node === node)
+  return standing === 'Owner' && !isConfirmed ? 'first choice' : (STANDINGS[standing] ?? standing)
 }
 
 /** Says how the owner got the address, if another node was involved. */

@@ -76,7 +76,7 @@ export const isInScope = ({ service }: Pick<OwnerReport, 'service'>, { settings 
 const seemsWrongNamespace = ({ facts }: ClusterConnection): boolean =>
   facts.config.pools.length + facts.speakers.size + facts.announced.size === 0
 
-/** Whether the ServiceL2Status objects are out of sight. Unless a speaker replies, an IP may then have an unknown owner. */
+/** Whether the ServiceL2Status objects cannot be listed, or the namespace seems wrong. An IP may then have an unknown owner. */
 export const cannotSeeOwners = (connection: ClusterConnection): boolean =>
   connection.unread.has('ServiceL2Status') || seemsWrongNamespace(connection)
 
@@ -92,7 +92,7 @@ export function reportOwners(connection: ClusterConnection, states: readonly Spe
 export interface OwnerSources {
   /** The reports of the speakers that answer, by address. */
   readonly holders: ReadonlyMap<string, readonly AddressState[]>
-  /** The nodes whose speakers have answered. */
+  /** The nodes whose speakers have reported all their IPs, so that their ServiceL2Status objects are ignored. */
   readonly heard: Pick<ReadonlySet<string>, 'has'>
   readonly missed: MissedNodes
 }

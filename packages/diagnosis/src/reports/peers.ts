@@ -60,7 +60,7 @@ export function refuseUnknownPeers(names: readonly string[], known: readonly str
   if (unknown !== undefined) throw new CommandRefused(`There is no BGPPeer ${unknown}${didYouMean(unknown, known) || '.'}`)
 }
 
-/** The reported sessions, and those that the configuration asks for and no speaker reports. */
+/** Lists the reported sessions. With `bgp`, it adds those that this configuration asks for, but that no speaker reports. */
 export function listSessions({ facts }: ClusterConnection, bgp?: BgpConfig): readonly PeerSession[] {
   const reportsByNode = believedSessions(facts.sessions ?? new Map(), facts.speakers)
   const nodes = new Set([...facts.nodes.keys(), ...reportsByNode.keys()])

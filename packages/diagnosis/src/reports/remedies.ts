@@ -100,7 +100,7 @@ const REFUSAL_REMEDIES: Remedies = {
   NetBoxAwaited: ({ pool }, namespace) =>
     `let a sync by \`clarion netbox\` succeed. If no other cluster uses the range, go on without NetBox: kubectl -n ${namespace} annotate ipaddresspool ${pool} clarion.dev/netbox-spare-`,
   PoolChanged: ({ from }) => `nothing to do if it should move. To keep its address, let it request pool ${from}`,
-  // Without requested IPs, the Service has requested a reservation that lacks its present IP.
+  // The Service requests either other IPs, or a reservation that lacks its present IP. An empty `requestedIps` means the latter.
   RequestChanged: ({ asked: requestedIps }) =>
     requestedIps.length === 0
       ? 'nothing to do if it should move. Otherwise list its address in the reservation, or remove its annotation clarion.dev/reservation'

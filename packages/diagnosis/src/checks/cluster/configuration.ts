@@ -50,7 +50,7 @@ export function findNoPools({ connection, allocation: { isBlind, config, service
   return [{ ...finding, name: 'Address pools', state: 'none', line: finding.message }]
 }
 
-/** Reports the warnings of the validation: the objects are accepted, but probably do not do what their author meant. */
+/** Reports the warnings of the validation, such as a pool without an advertisement. The objects are accepted all the same. */
 export function findMistakes({ connection, allocation, services }: Evidence): readonly Finding[] {
   if (allocation.isBlind) return []
   // A pool without an advertisement is not reported if its Services are: `findUnannounced` gives them a more exact fix. It is

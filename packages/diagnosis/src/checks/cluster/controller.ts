@@ -37,7 +37,7 @@ export function findControllerFaults({ connection, controllers }: Evidence): rea
     : [{ level: 'problem', name, state: 'not ready', ...describeUnready(missing) }, ...refused]
 }
 
-/** Finds the nodes that the controller cannot probe. If one of them died, the controller could not mark its pods NotReady. */
+/** Finds the nodes that the leader reports it cannot probe. If one of them died, it could not mark the pods there NotReady. */
 export function findBlockedMarking({ connection }: Evidence): readonly Finding[] {
   const nodes = hasNoLeader(connection) ? [] : (connection.facts.blockedNodes ?? [])
   return nodes.map((name) => ({ ...problem(BLOCKED_NODE_MESSAGE, BLOCKED_NODE_REMEDY), name, is: 'node', state: 'not reached' }))

@@ -1,4 +1,7 @@
-/** After a migration, frr-k8s keeps the sessions and the last routes that MetalLB has configured, until the operator hands them over. */
+/**
+ * After a migration, frr-k8s keeps the BGP sessions and the last routes that MetalLB has configured. That lasts until the
+ * "hand-over", in which the operator deletes each node's FRRConfiguration, so that Clarion's speaker can connect.
+ */
 import { type Cidr, parseCidr } from '@clarion/inet'
 import type { FrrConfiguration } from '../../cluster/read-frr-configurations.ts'
 import { ifRead, isUnread } from '../../cluster/reading.ts'

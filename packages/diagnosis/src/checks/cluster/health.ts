@@ -14,8 +14,8 @@ const STATES: Readonly<Record<Exclude<HealthReason, BootWait>, string>> = {
 }
 
 /**
- * Reports a problem if a failed health check makes the node the last choice for IPs. A failure that moves no IP may be intended,
- * as when kube-proxy is being replaced, so it is only a warning.
+ * Reports a problem if a failed health check makes the node the last choice for IPs. Any other failure may be intended, as when
+ * kube-proxy is being replaced, so it is a warning. Waits after a boot are left to `findWaitingSpeakers`.
  */
 export function findUnhealthyNodes({ health }: Evidence): readonly Finding[] {
   return [...health].flatMap(([name, verdict]): readonly Finding[] => {
@@ -33,6 +33,7 @@ export function findUnhealthyNodes({ health }: Evidence): readonly Finding[] {
  */
 export function findWaitingSpeakers({ connection: { facts }, health }: Evidence): readonly Finding[] {
   const afterBoot = [...health].flatMap(([name, { reason }]) => (isBootWait(reason) ? [[name, reason] as const] : []))
+  // `believedWaits` adds the running speakers that report a wait for the pod network.
   return [...afterBoot, ...believedWaits(facts)].map(([name, why]): Finding => {
     const { message, remedy } = bgpWords(why)
     const finding = why === 'WaitsForCNIAgent' ? warning(message, remedy) : note(message)

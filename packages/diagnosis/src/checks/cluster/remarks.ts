@@ -39,6 +39,7 @@ export function listRemarks({ connection, focus }: Evidence): readonly Finding[]
 function whyNotAdvertised(service: ServiceView, connection: ClusterConnection, decided: Decided): readonly string[] {
   const { no: refusal, advertisements } = computedPart(service.key, connection, decided, '')
   if (refusal?.why !== 'NoMatchingAdvertisement') return []
+  // `no` is the reason why BGP sends no route, or null if it sends one.
   const isSentByBgp = bgpPart(service, connection, decided)?.no === null
   if (isSentByBgp) return []
   if (hasOtherAnnouncer(connection)) return ['there is no speaker and no advertisement, so another program must announce it']

@@ -100,7 +100,10 @@ export const findScaledToZero = (evidence: Evidence): readonly Finding[] =>
       groupKey: 'all',
     }))
 
-/** Finds the Services that list an IP of a pool in spec.externalIPs, which does not request it. */
+/**
+ * Finds the Services that list an unassigned IP of a pool in spec.externalIPs, although that field requests nothing. It skips the
+ * IPs of nodes, and reports nothing if another program announces.
+ */
 export function findExternalIps({ connection, allocation }: Evidence): readonly Finding[] {
   const unrequested = hasOtherAnnouncer(connection) ? [] : [...findIdleExternalIps(connection.facts, allocation.config)]
   return unrequested.map(([name, words]) => ({ level: 'problem', name, is: 'service', state: 'IP not requested', ...words }))
@@ -119,7 +122,7 @@ export function findIgnoredRequests({ allocation }: Evidence): readonly Finding[
   )
 }
 
-/** Finds the Services that have no IP. */
+/** Finds the Services that have no IP. It reports none if a kind that the controller's rules need could not be listed. */
 export function findWaiting({ connection, allocation, services }: Evidence): readonly Finding[] {
   const unwritten = { message: whyNotYetAssigned(connection), remedy: 'if this lasts, read the log of the controller' }
   return (allocation.isBlind ? [] : services.waiting).map(({ key, created }) => {
@@ -136,8 +139,8 @@ export function findWaiting({ connection, allocation, services }: Evidence): rea
 }
 
 /**
- * Finds the Services that keep an IP for now, although their request is refused. It reports none while the configuration is
- * invalid, because the rules then refuse every Service.
+ * Finds the Services that keep an IP for now, although their request is refused. It reports none before the first pool or while
+ * the configuration is invalid, because the rules then refuse every Service. A mass release is left to `findHeldRelease`.
  */
 export function findRefused({ connection, allocation: { isBlind, config, services, refusals } }: Evidence): readonly Finding[] {
   if (isBlind || config === undefined || awaitsFirstPool(connection.facts)) return []
@@ -207,6 +210,7 @@ function whyUnanswered(service: ServiceView, mayCompute: boolean, { connection, 
   if (!mayCompute || allocation.isBlind) return readUnanswered(service.announcedCondition?.message ?? '') ?? NO_SPEAKER_REPORTS
   const announcement = computedPart(service.key, connection, allocation, '')
   const bgp = bgpPart(service, connection, allocation)
+  // `no` is the reason why that protocol does not announce the Service.
   return (usesLayer2({ bgp, announcement }) ? announcement.no : bgp?.no) ?? NO_SPEAKER_REPORTS
 }
 
@@ -218,7 +222,7 @@ export function findSeveralOwners({ speakers }: Evidence): readonly Finding[] {
   })
 }
 
-/** Finds the IPs for which another machine on the LAN answers too. */
+/** Finds the Services whose ServiceL2Status reports that another machine on the LAN answers for their IP. */
 export function findConflicts({ speakers, connection, neighbours }: Evidence): readonly Finding[] {
   const conflicts = new Map<string, Finding>()
   for (const owner of speakers.owners) {

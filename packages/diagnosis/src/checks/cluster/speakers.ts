@@ -11,13 +11,13 @@ import { type Finding, ok, skipped, warning } from '../finding.ts'
 import { findWantedNodes } from '../settings/neighbours.ts'
 import { describeStop, describeUnjoined, describeUnready } from './pod-words.ts'
 
-/** A speaker's pod may be unready for this long before it is reported, so that a rolling update raises no alarm. */
+/** A pod that is unready for no known reason is reported after this time, so that a rolling update raises no alarm. */
 const STARTS_WITHIN_MS = 30_000
 /** A speaker's reason for not being ready begins with this text if a peer has another gossip key. The peer's IP follows. */
 const OTHER_KEY_PREFIX = 'OtherGossipKey: '
 
 interface NodeFault extends Omit<Finding, 'level'> {
-  /** The row of table.ts that reports the fault. */
+  /** The key of the entry in `CHECKS` (../table.ts) that reports the fault. */
   readonly kind: 'gossip-key' | 'speaker' | 'lost' | 'link'
 }
 
@@ -26,7 +26,7 @@ export const findNodeFaults =
   (evidence: Evidence): readonly Finding[] =>
     evaluateNodes(evidence).flatMap(({ kind, ...fault }) => (kind === wanted ? { level: 'problem', ...fault } : []))
 
-/** Finds the faults of all nodes. A fault of the machine, such as a lost link, hides those of its speaker, which it explains. */
+/** Finds the faults of all nodes. If a machine has a fault, such as a lost link, its speaker's readiness is not evaluated. */
 export function evaluateNodes(evidence: Evidence): readonly NodeFault[] {
   const pods = Map.groupBy(evidence.connection.facts.speakers.values(), ({ node }) => node)
   const nodeFaults = evidence.speakers.nodes.flatMap((node): readonly NodeFault[] => {

@@ -31,7 +31,7 @@ export function checkArp(
   return [...unasked, ...findings, ...proxyNotes]
 }
 
-/** Finds the IPs for which no ARP reply came. That may only mean that this machine is on another network. */
+/** Finds the IPs for which no ARP reply came, except those of this machine's speaker. This machine may just be on another LAN. */
 export function findSilent({ arp, here }: Pick<Machine, 'arp' | 'here'>): readonly Finding[] {
   return [...Map.groupBy(ifRead(arp) ?? [], ({ address }) => address)].flatMap(([address, answers]) => {
     if (answers.some(({ macs }) => macs.size > 0) || listOwnLinks(here, address).length > 0) return []

@@ -53,9 +53,7 @@ export const describeNeighbours = ({ neighbours }: Evidence): readonly Finding[]
     ? []
     : [ok('no setting of K3s, kube-router or Cilium is in the way')]
 
-/**
- * Reports that Cilium assigns IPs too. That is harmless if Clarion has a class, because Cilium ignores Services of other classes.
- */
+/** Reports that Cilium assigns IPs too. It reports nothing if Clarion has a class, because Cilium ignores such Services. */
 export function findOtherAllocator({ neighbours, connection }: Evidence): readonly Finding[] {
   const cilium = ifRead(neighbours)?.cilium
   const pools = typeof cilium === 'object' ? cilium.pools : []
