@@ -36,7 +36,7 @@ export interface AddressFilter {
   readonly pools: readonly string[]
   readonly serviceNamespace?: string | undefined
   readonly state?: AddressUse | undefined
-  /** If set, the list has only this many free addresses, each in its own row. */
+  /** If set, the list has up to this many addresses that a new Service could get, each as its own entry. */
   readonly free?: number | undefined
 }
 

@@ -1,4 +1,7 @@
-/** `clarion owners --watch`: the table, the known moves, and then a line for each change. `-o json` prints one event per line. */
+/**
+ * `clarion owners --watch` prints the table of owners, the known moves of IPs between nodes, and then a line for each change. `-o
+ * json` prints one event per line.
+ */
 import { setTimeout as sleep } from 'node:timers/promises'
 import {
   cannotSeeOwners,

@@ -73,11 +73,12 @@ export function poolReports({ plan, held, notes }: PoolSurvey): PoolReports {
   return { pools: plan.pools.map(reportPool), plan: listStretches({ plan }).map(toAddressRow), held, notes }
 }
 
-/** Counts are capped at the largest int64, as in the status of a pool. */
+/** A pool's size and free count are capped at the largest int64, as in its status. */
 const MAX_COUNT = 2n ** 63n - 1n
 const capCount = (n: bigint): bigint => (n < MAX_COUNT ? n : MAX_COUNT)
 
 function reportPool({ view: pool, ranges, counts }: PoolPlan): PoolReport {
+  // A stretch is a run of consecutive addresses in the same state.
   const stretches = ranges.flatMap((range) => range.stretches)
   return {
     pool: pool.name,

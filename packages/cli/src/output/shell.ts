@@ -11,8 +11,8 @@ export interface ClusterCommands {
   helm(...args: readonly string[]): string
   clarion(...args: readonly string[]): string
   /**
-   * Adds the user's options to the commands that a text mentions: "run kubectl get pods" becomes "run kubectl --context=prod get
-   * pods". This happens at output time, because Events and conditions share these texts.
+   * Adds the user's options to the commands that it recognizes in a text: "run kubectl get pods" becomes "run kubectl
+   * --context=prod get pods". This happens at output time, because Events and conditions share these texts.
    */
   aim(text: string): string
   /** Returns a copy of JSON data in which `aim` is applied to every string. */

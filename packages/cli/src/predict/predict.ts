@@ -22,12 +22,14 @@ export interface Prediction extends Ending {
   readonly unmatched: readonly Unmatched[]
 }
 
-/** The number of simulated orders is this times the square of the number of edits, within the limits below. */
+/**
+ * The number of simulated orders is this times the square of the number of edits, up to MAX_ORDERS, and fewer in large clusters.
+ */
 const ORDERS_OF_ONE_EDIT = 12
 const MAX_ORDERS = 200
 /** The edits are tried forwards and backwards before any random order. */
 const FIXED_ORDERS = 2
-/** Large clusters get fewer orders: this bounds the product of orders and Services. */
+/** Large clusters get fewer random orders: this bounds the product of orders and Services. The FIXED_ORDERS are exempt. */
 const MAX_SIMULATED_SERVICES = 10_000
 /** Edits are applied in at most this many batches, because each batch may make the controller reconcile every Service. */
 const MAX_GROUPS = 8

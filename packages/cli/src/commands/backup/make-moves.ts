@@ -1,6 +1,6 @@
 /**
- * Carries out the plan of `clarion restore --move`. The command only "orders" a move, by annotating the AddressClaim of the
- * destination, and then waits for the controller to move the Service. The command may be killed at any write.
+ * Carries out the plan of `clarion restore --move`. A "move" gives a Service another IP. The command only "orders" it, by
+ * annotating the AddressClaim of the destination, and then waits for the controller. The command may be killed at any write.
  */
 import { isDeepStrictEqual } from 'node:util'
 import type { ClusterFacts } from '@clarion/cluster'
@@ -23,7 +23,7 @@ export interface MovingCluster extends RestoreContext {
   readonly stop: AbortSignal
   /** Waits, and reads the cluster again. The signal shortens the wait. */
   readAfter(ms: number, stop?: AbortSignal): Promise<ClusterFacts>
-  /** Shows the operator the moves that are new, before they are ordered. */
+  /** Prints the plan before it is ordered, if it moves a Service that the operator has not been told of. */
   announce(plan: MovePlan): Promise<void>
 }
 

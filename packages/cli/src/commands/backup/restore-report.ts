@@ -1,4 +1,4 @@
-/** The report of `clarion restore`, and its rendering as text. */
+/** The report of `clarion restore`, and its rendering as text. A "move" gives a Service another IP (plan-moves.ts). */
 
 import { nameSome } from '@clarion/diagnosis'
 import { table } from '../../output/table.ts'

@@ -64,7 +64,7 @@ export function findHarmful(
   return harmful
 }
 
-/** Returns a copy of the facts to which the `created` objects are added. */
+/** Copies the facts that the allocation needs, and adds the `created` objects. */
 export function factsAfter(facts: ClusterFacts, created: readonly Saved[], now: number): ClusterFacts {
   const claims = new Map(facts.claims)
   const reservations = new Map(facts.reservations)

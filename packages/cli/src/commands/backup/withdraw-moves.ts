@@ -1,6 +1,6 @@
 /**
- * Decides which moves an interrupted restore withdraws. Moves that have begun must finish, together with the moves that they
- * depend on. For example, a Service that has taken a spare IP for a swap would otherwise be left on that IP.
+ * Decides which moves of Services to other IPs an interrupted restore withdraws. Moves that have begun must finish, together with
+ * the moves that they depend on. For example, a Service that has taken a spare IP for a swap would otherwise be left on that IP.
  */
 import type { ClusterFacts } from '@clarion/cluster'
 import { type ClaimView, isSameSet, type ServiceKey, withMove } from '@clarion/core'

@@ -28,8 +28,8 @@ type Annotations = Readonly<Record<string, string>>
 export type Spec = Readonly<Record<string, unknown>>
 
 /**
- * Names a part of the input that is not converted. A pool with a refused setting is still written, because its Services would
- * lose their IPs without it.
+ * Names a part of the input that is not converted. A readable pool with a refused setting is still written, because its Services
+ * would lose their IPs without it.
  */
 export interface ConversionRefusal {
   /** The source object, such as `Eip/web`, or its position in the files. */
@@ -156,7 +156,7 @@ export const refuseIf = (applies: boolean | undefined, why: WhyNot, message: str
 
 /**
  * Parses an object that defines pools, and converts it with `convert`. Unknown fields are dropped and reported. Such a field may
- * be a restriction, so the pools then assign IPs only on request.
+ * be a restriction, so the pools then assign IPs only on request. One within a serviceSelector refuses the whole object.
  */
 export function readPools<T>(
   schema: z.ZodType<T>,

@@ -5,7 +5,7 @@ import { countOf } from '@clarion/ui'
 import type { Paint } from '../../output/paint.ts'
 import { wrapWords } from '../../output/wrap.ts'
 
-/** Without `-o wide`, a check that is ok or skipped is shown only if it is in this list. */
+/** Without `-o wide`, an ok or skipped finding is printed only if its check is in this list, or if it has a `cause`. */
 const MAIN_CHECKS: readonly string[] = ['cluster', 'connect', 'controller', 'speakers', 'services', 'owners']
 const MAX_HARMLESS_LINES = 12
 /** This many lines of findings, with the summary below them, fill a screen of 24 lines. */

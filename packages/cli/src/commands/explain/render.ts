@@ -1,6 +1,4 @@
-/**
- * Renders the output of `clarion explain`: the verdict, the allocation, then the announcement. Each refusal comes with its fix.
- */
+/** Renders the output of `clarion explain`: the verdict, the allocation, then the announcement. */
 
 import { isIPv6 } from 'node:net'
 import {

@@ -18,7 +18,7 @@ export interface Controller {
 
 export type Lease = Controller & LeaseView
 
-/** Lists Clarion's Leases in all namespaces. If they cannot be read, it refuses, or returns none with `force`. */
+/** Lists Clarion's Leases in all namespaces. If they cannot be read, it throws, or with `force` returns an empty list. */
 export async function listLeases(client: ApiClient, force: boolean): Promise<readonly Lease[]> {
   const listed = await readObjects(client, '/apis/coordination.k8s.io/v1/leases')
   if ('failure' in listed && force) return []
@@ -42,8 +42,10 @@ export async function listLeases(client: ApiClient, force: boolean): Promise<rea
 export async function findLeaders(client: ApiClient, leases: readonly Lease[]): Promise<readonly Controller[]> {
   const heldLeases = leases.filter(({ holder }) => holder !== '')
   if (heldLeases.length === 0) return []
+  // The wait is capped, so that a Lease with a huge duration cannot hang the command.
   await sleep(1_000 * Math.min(LEAD_TIMES.longest, Math.max(...heldLeases.map(({ seconds }) => seconds))))
   const oldVersions = new Set(heldLeases.map(({ version }) => version))
+  // This read must succeed even with --force: a Lease was held, and an empty list would make its holder look dead.
   return (await listLeases(client, false)).filter(({ holder, version }) => holder !== '' && !oldVersions.has(version))
 }
 

@@ -52,8 +52,9 @@ export async function leaveCluster(connection: ClusterConnection, options: Leave
 }
 
 /**
- * Finds the load balancer class whose Services are to be cleaned, and the running controllers of other classes. It refuses if a
- * controller of that class runs, which would write everything again. --force overrides this for our own namespace.
+ * Finds the load balancer class whose Services are to be cleaned, and the controllers of other classes. It refuses if a
+ * controller of that class leads or has a pod in another namespace, or, without --force, leads in our own. Such a controller
+ * would write everything again.
  */
 async function chooseInstallation(
   client: ApiClient,

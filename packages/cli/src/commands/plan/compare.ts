@@ -184,7 +184,7 @@ function splitBgpFaults(
   return [messagesOf(faultsAfter.filter((fault) => !isStanding(fault)).map(nameNodes)), standing]
 }
 
-/** Returns a copy of the facts in which each Service has its predicted addresses. */
+/** Copies the facts that the comparison needs, and gives each Service its predicted addresses. */
 function withAddresses(facts: ClusterFacts, { decisions }: Ending): ClusterFacts {
   const services = new Map<ServiceKey, ServiceView>()
   for (const [key, service] of facts.services) services.set(key, { ...service, ips: addressesOf(decisions.get(key)) })
@@ -205,6 +205,7 @@ function changeOf(
   const to = [...addressesOf(decision)]
   const refusal = decisionReason(decision, context) ?? lossReason(decision, context)
   const node = { from: was?.node ?? null, to: to.length === 0 ? null : (will?.node ?? null) }
+  // `no` is the reason why the Service is not announced, or null if it is.
   const wasAlreadySilent = !isNew && was !== undefined && was.no !== null
   const silenced = to.length > 0 && will !== undefined && will.no !== null && !wasAlreadySilent
   const change = classifyChange({ from, to, no: refusal, node, silenced, isNew, isWidened })
@@ -242,7 +243,10 @@ function classifyChange({ from, to, no: refusal, node, silenced, isNew, isWidene
   return isWidened ? 'Widened' : undefined
 }
 
-/** Decides whether a change fails the plan. Losing an address is no problem if the Service's own manifest requests that. */
+/**
+ * Decides whether a change fails the plan. A Service may give up an address by its own manifest (`isRequested`), unless that
+ * request is refused or is part of a release hold.
+ */
 function problemOf(change: ChangeWord, decision: Decision, silenced: boolean, isRequested: boolean): Problem | null {
   if (change === 'Held' || ((change === 'Lost' || change === 'Moved') && !isRequested)) return 'LosesAddress'
   if (change === 'Refused' || (change === 'Lost' && decision.decision === 'Refused')) return 'GetsNoAddress'

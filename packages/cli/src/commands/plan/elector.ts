@@ -25,7 +25,9 @@ export interface Announced {
   readonly advertisements: Announcement['advertisements']
   /** Whether some node would send a BGP route for the Service. The state of the sessions is not considered. */
   readonly routed: boolean
-  /** Why neither protocol announces the Service. It is null if some node is eligible, even one whose speaker is not running. */
+  /**
+   * Why neither protocol announces the Service. It is null if a node is eligible, even without a speaker, or is assumed to be.
+   */
   readonly no: Reason | null
 }
 
@@ -48,6 +50,7 @@ type Facts = Parameters<typeof announce>[0]
 export function electorOn(cluster: ClusterFacts, { config, knowsPeers }: ConfigInForce, options: ElectorOptions): Elector {
   const facts = { ...options, services: cluster.services, nodes: cluster.nodes, endpoints: withAssumedEndpoints(cluster), config }
   const speakerNodes = new Set([...cluster.speakers.values()].map(({ node }) => node))
+  // The nodes whose speakers report a failed health check. They may rank last in the election.
   const health = believedHealth(cluster)
   return (key) => {
     const announcement = announce(facts, key, rank)
@@ -75,6 +78,7 @@ function electOnLan(
   const refusal = unanswered(announcement, speakerNodes) ?? null
   if ('why' in announcement) return { node: null, no: refusal }
   if (facts.nodes.size === 0) return { node: null, no: null }
+  // The plan names every case of "no node is eligible" NoCandidate. The message and the fix keep the specific cause.
   if (announcement.candidates.length === 0) return { node: null, no: refusal && { ...refusal, why: 'NoCandidate' } }
   return {
     node: expectedOwner(announcement, speakerNodes.size === 0 ? new Set(announcement.candidates) : speakerNodes, health) ?? null,
@@ -85,14 +89,13 @@ function electOnLan(
 function hasBgpAdvertisement({ services, config }: Facts, key: ServiceKey): boolean {
   const service = services.get(key)
   if (service === undefined || !config.bgp?.advertisements.length) return false
+  // Advertisements apply only if one pool has all the Service's IPs.
   const pool = poolOfAll(service, config.pools)
   // The L2Advertisements are left out, because `coverage` would stop at a matching one without looking at BGP.
   return pool !== undefined && coverage(service, pool.name, { l2Advertisements: [], bgp: config.bgp })?.by === 'OnlyBGP'
 }
 
-/**
- * Nodes can have different reasons to send no route. These are reported first, because their nodes come closest to sending one.
- */
+/** Nodes can have different reasons to send no route. The listed ones win, because their nodes come closest to sending one. */
 const PREFERRED_REASONS = ['ConflictingAdvertisements', 'NoPeer', 'NoLocalEndpoints']
 
 /** Returns undefined if some node would send a route, or if there are peers but no Nodes are known. */

@@ -39,6 +39,7 @@ export async function planNodeFailure(connection: ClusterConnection, options: No
   const assumed = whyAssumed(connection.installation)
   if (predictions.length === 0 && assumed !== undefined) throw new CommandRefused(`No Service was found: ${assumed}.`)
   const code = options.strict && predictions.some(isLongOutage) ? 1 : 0
+  // The notes name the nodes whose speakers report a failed health check, or wait after a boot.
   const notes = listHealthNotes(believedHealth(facts))
   return {
     value: { node: node ?? null, services: predictions, notes },

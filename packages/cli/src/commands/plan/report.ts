@@ -24,10 +24,13 @@ export interface PlanReport {
   readonly unchanged: number
   /**
    * Set if so many Services would lose their addresses that the controller would release none until the operator confirms. It is
-   * the controller's message about that.
+   * the controller's message about that. It stays null if there are no pools before or after, or if the controller waits already
+   * and only unrelated Services are edited.
    */
   readonly hold: string | null
-  /** Set if the controller would ask for such a confirmation (see `hold`) only if the edits reach it in another order. */
+  /**
+   * Set if `hold` is not predicted, but the controller would wait for a confirmation if the edits reached it in another order.
+   */
   readonly mayBeHeld?: true
   /** If there is a `hold`, these are the changes after the operator confirms it, compared with the present state. */
   readonly afterConfirmation: readonly ServiceChange[]
@@ -119,7 +122,7 @@ export interface ServiceChange {
   readonly node: { readonly from: string | null; readonly to: string | null }
   /** Whether some node would send a BGP route for the Service, before and after. */
   readonly routed: { readonly from: boolean; readonly to: boolean }
-  /** The reason, if the Service is negatively affected or did not request the change. */
+  /** Why the Service is refused, loses an address or is not announced. It is null if none of these applies. */
   readonly no: Reason | null
   /** Any problem makes the plan fail. */
   readonly problem: Problem | null

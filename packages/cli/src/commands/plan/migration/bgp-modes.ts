@@ -1,5 +1,9 @@
 /**
- * Warns of what MetalLB's BGP mode (native, frr or frr-k8s) does beyond its metallb.io objects, and Clarion would not continue.
+ * Warns of BGP behaviour that a migration would change, although the metallb.io objects stay. It depends on MetalLB's BGP mode:
+ *
+ * - native: routes to iBGP peers have another default local preference than Clarion's.
+ * - frr: raw FRR configuration from a ConfigMap is lost.
+ * - frr-k8s: separate pods keep the sessions until the "hand-over", a step that gives them to Clarion node by node.
  */
 
 import type { BgpObjects } from '@clarion/core'
@@ -56,6 +60,8 @@ async function checkFrrK8s(client: ApiClient): Promise<Caveats> {
     node === undefined ? 'handwritten' : 'generated',
   )
   const metalLBRouters = new Set(generated.flatMap(({ routers }) => routers))
+  // The hand-over deletes only MetalLB's FRRConfigurations. If another one names the same router, frr-k8s keeps that session
+  // without MetalLB's routes, and Clarion cannot open its own.
   const withSameRouters = handwritten.filter(({ routers }) => routers.some((router) => metalLBRouters.has(router)))
   const warnings = [
     ...(metalLBRouters.size > 0 ? [FROZEN_ROUTES] : []),

@@ -134,10 +134,10 @@ function sumUpServices(announced: number, all: number, isLive: boolean): string 
 function listNeeds(troubles: readonly Trouble[]): readonly AttentionItem[] {
   const needs = groupTroubles(troubles)
   if (needs.length <= MAX_NEEDS_OF_A_KIND) return needs
-  const rest = needs.slice(MAX_NEEDS_OF_A_KIND - 1)
-  const names = rest.flatMap((need) => need.names).slice(0, MAX_NAMED)
-  const others = rest.reduce((sum, need) => sum + need.names.length + need.others, 0) - names.length
-  const words = { why: `there are ${formatCount(rest.length)} further reasons`, helps: 'open a name, or run clarion doctor' }
+  const surplus = needs.slice(MAX_NEEDS_OF_A_KIND - 1)
+  const names = surplus.flatMap((need) => need.names).slice(0, MAX_NAMED)
+  const others = surplus.reduce((sum, need) => sum + need.names.length + need.others, 0) - names.length
+  const words = { why: `there are ${formatCount(surplus.length)} further reasons`, helps: 'open a name, or run clarion doctor' }
   return [...needs.slice(0, MAX_NEEDS_OF_A_KIND - 1), { names, others, state: '', since: null, ...words }]
 }
 

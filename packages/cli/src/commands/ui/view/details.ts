@@ -32,7 +32,7 @@ import { groupTroubles, listFindings, listProblems, type Trouble } from './troub
 interface Description {
   readonly title?: string
   readonly notes?: readonly string[]
-  /** By default these are the subject's entries of "Needs attention". */
+  /** By default these are the problems that the checks have found for the subject. */
   readonly troubles?: readonly Trouble[]
   readonly pools?: readonly PoolRow[]
   readonly tables?: readonly Table[]
@@ -116,6 +116,7 @@ async function describeService(key: string, survey: Survey): Promise<Description
     service && `Ports: ${describePorts(service)}. externalTrafficPolicy: ${service.onlyLocalEndpoints ? 'Local' : 'Cluster'}.`
   const troubles = listReasons(explanation)
   const notes = [...new Set([...explanation.notes, ...explanation.announcement.notes])]
+  // `explainService` appends ". Fix: …" to a note, and `omitReason` relies on the punctuation of `evaluateService`.
   const reasons = [...troubles.map(({ message }) => message), ...notes.flatMap((note) => note.split('. Fix: ', 1))]
   return {
     notes: [reasons.reduce(omitReason, explanation.verdict.message), ...(about === undefined ? [] : [about]), ...notes],
@@ -130,6 +131,7 @@ const omitReason = (verdict: string, reason: string): string =>
   verdict.replace(`: ${reason}.`, '.').replace(`, but ${reason};`, ';')
 
 function listReasons({ addresses, decision, announcement, bgp }: Explanation): readonly Trouble[] {
+  // In each part, `no` is the reason for a refusal, or null.
   const parts = {
     Allocation: [decision.no, decision.lost],
     'Second address': [decision.additional],
@@ -220,6 +222,7 @@ const planOf = ({ connection, allocation }: Survey) => (allocation.pools ?? surv
 function describePool(name: string, survey: Survey): Description {
   const pool = planOf(survey).pools.find(({ view }) => view.name === name)
   if (pool === undefined) return { notes: ['There is no pool of this name.'] }
+  // A stretch is a run of consecutive addresses in the same state.
   const stretches = pool.ranges.flatMap((range) => range.stretches)
   return { pools: mapPool(pool), tables: [tabulateStretches('Addresses', pool.view, stretches)], command: ['addresses', name] }
 }

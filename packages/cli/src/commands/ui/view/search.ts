@@ -19,6 +19,7 @@ export function findSubjects(text: string, survey: Survey): Table {
   const title = rows.length === 0 ? 'Nothing has this name, address or port.' : `${formatCount(rows.length)} found`
   const ranked = rows.map((row) => ({ row, rank: rankHit(row, query) })).sort((a, b) => b.rank - a.rank)
   const hits = tabulate(title, ranked, ({ row }) => row, MAX_HITS)
+  // `rest` is the filter with which the page links to the table of Services.
   return services.rows.length > 0 ? { ...hits, rest: services.filter } : hits
 }
 
@@ -69,7 +70,12 @@ function findByName(query: string, { allocation: { pools }, speakers }: Survey):
   return rows
 }
 
-/** An exact match ranks highest, and then a match at the end. So a search for "2.1" lists 192.0.2.1 before 192.0.2.10. */
+/**
+ * An exact match ranks highest, and then a match at the end. So a search for "2.1" lists 192.0.2.1 before 192.0.2.10.
+ *
+ * This reads the displayed text: the first cell must be the name, and a Service's second cell its IPs as `describeIps` joins
+ * them.
+ */
 function rankHit([name, addresses]: readonly Cell[], query: string): number {
   const ips = name?.kind === 'service' ? (addresses?.text.split(', ') ?? []) : []
   const texts = [name?.text, ...ips]

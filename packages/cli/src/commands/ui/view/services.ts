@@ -130,6 +130,7 @@ function describePods(view: ServiceView, { connection: { facts, unread } }: Surv
 
 const describePolicy = ({ onlyLocalEndpoints }: ServiceView): string => (onlyLocalEndpoints ? 'Local' : 'Cluster')
 
+/** `rankHit` in search.ts splits this cell's text at ", ", so change both together. */
 export const describeIps = ({ ips }: ServiceView): Cell => (ips.length === 0 ? bad('pending') : code(ips.join(', ')))
 
 /** Lists the first ports as kubectl writes them, `80/TCP`. A ServiceView has them as `TCP/80`. */

@@ -87,9 +87,7 @@ function nameCell(name: string, kind: CheckFinding['is']): Cell {
   return kind === 'address' ? code(name) : link(kind, name)
 }
 
-/**
- * Lists the findings that are no problems, but have a fix. A Service without ready pods is omitted until its workload was read.
- */
+/** Lists the warnings and notes that have a fix. A Service without ready pods is omitted until its workload was read. */
 export const listWarnings = ({ inspection }: Survey, findings: readonly CheckFinding[]): readonly Trouble[] =>
   findings
     .filter(

@@ -21,7 +21,10 @@ const GOSSIP_VOLUME = 'memberlist'
 const CERTIFICATE_VOLUME = 'cert'
 const GOSSIP_KEY = 'secretkey'
 
-/** These variables are not copied to Clarion: they have no effect there, or the comparisons of flags and gossip handle them. */
+/**
+ * These variables are copied only if a `$(NAME)` refers to them. They have no effect in Clarion, or the comparisons of flags and
+ * gossip handle them.
+ */
 const UNCARRIED_VARIABLE = /^(FRR_|FRRK8S_|METALLB_(BGP_|ML_SECRET_|(HOST|DEPLOYMENT|ML_BIND_PORT)$))/
 
 /** Copies MetalLB's additional environment variables. The message lists only their names, because a value can be a password. */
@@ -193,7 +196,10 @@ export function compareAdditions({ theirs, ours }: Pair): readonly Difference[] 
   ]
 }
 
-/** Finds the paths that both MetalLB and Clarion mount, but from different Secrets or ConfigMaps. */
+/**
+ * Finds the paths that both MetalLB and Clarion mount, but from different sources. It skips the gossip key, and also the
+ * webhook's certificate unless the operator supplies that.
+ */
 export function compareVolumes({ theirs, ours }: Pair): readonly Difference[] {
   const bringsCertificate = theirs.flags.get('disable-cert-rotation') === 'true'
   return ours.main.volumeMounts.flatMap(({ name, mountPath }) => {

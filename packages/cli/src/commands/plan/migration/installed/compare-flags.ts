@@ -109,8 +109,8 @@ interface FlagUse {
 }
 
 /**
- * Returns a difference for each flag that Clarion refuses or that the migration would drop. A flag with the same value in both
- * programs is reported once. `hasWebhook` says that MetalLB has a registered webhook.
+ * Reports the flags that Clarion refuses or that the migration would drop, except defaults and those set to false. A flag with
+ * the same value in both programs is reported once. `hasWebhook` says that MetalLB has a registered webhook.
  */
 export function compareFlags(programs: readonly FlagUser[], base: Installed, hasWebhook: boolean): readonly Difference[] {
   const byFlag = Map.groupBy(programs.flatMap(listFlags), ({ name, value }) =>

@@ -110,7 +110,10 @@ function toManifest({ apiVersion, kind, metadata: { name, namespace }, ...conten
   return { apiVersion, kind, metadata: { name, namespace, ...metadata }, ...omit(content, 'status') }
 }
 
-/** Drops fields that a rollback must not overwrite: a Service's cluster IPs, and the caBundle that the controller writes. */
+/**
+ * Drops fields that a rollback must not overwrite. A Service's spec keeps only its selector and ports, and so loses its cluster
+ * IPs. A webhook's clientConfig loses the caBundle, which the controller writes.
+ */
 function withoutGenerated(object: AnyObject): AnyObject {
   const { kind, spec } = object
   if (kind === 'Service' && isPlainObject(spec)) return { ...object, spec: { selector: spec.selector, ports: spec.ports } }

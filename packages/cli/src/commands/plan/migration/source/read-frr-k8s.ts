@@ -123,8 +123,8 @@ const frrK8sQueries = (namespace: string): readonly Query[] => [
 ]
 
 /**
- * Lists the nodes whose sessions must be handed over. It skips FRRConfigurations whose node or speaker is gone: nobody would take
- * those sessions over, so a step that waited for them would fail.
+ * Lists the nodes whose sessions must pass from frr-k8s to Clarion. It skips FRRConfigurations whose node or speaker is gone:
+ * nobody would take those sessions over, so a step that waited for them would fail.
  */
 function listPeeredNodes(
   generated: readonly FrrConfiguration[],

@@ -31,7 +31,10 @@ const CONFIGURATIONS = 'frrconfigurations.frrk8s.metallb.io'
 /** Defines a shell function. Its body runs in a subshell, so neither its variables nor `exit` reach the operator's shell. */
 const shellFunction = (name: string, ...commands: readonly string[]): string => `${name}() (${commands.join(' && ')})`
 
-/** Returns the steps before the rollout: they prepare the BGPPeers for the hand-over, and protect frr-k8s from pruning. */
+/**
+ * Returns the steps before the rollout. They let Clarion connect as soon as frr-k8s ends a session, and protect frr-k8s from
+ * pruning.
+ */
 export function keepFrrK8s({ frrK8s, source, live }: SourceChange, { kubectl, call }: Commands): readonly Step[] {
   if (frrK8s === undefined) return []
   const takeOver = step(
