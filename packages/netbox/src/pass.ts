@@ -47,7 +47,7 @@ import type { AskNetBox, NetBoxRequest } from './client.ts'
 import { type Conflict, type PassFacts, type PassPlan, type PoolChanges, planPass, type RecordChange } from './plan-pass.ts'
 import { readNetBox } from './read-netbox.ts'
 
-/** A pass stops writing records this long after its start, and leaves the rest to the next one. */
+/** This long after its start, a pass writes at most one more record for each tag, and leaves the others to the next pass. */
 const WRITE_BUDGET_MS = 40_000
 const MAX_RECORDED_CONFLICTS = 20
 
@@ -66,7 +66,7 @@ export interface PassOptions {
   /** The names of the pools to sync. An empty list means all pools with a NetBox tag. */
   readonly pools: readonly string[]
   readonly dryRun: boolean
-  /** Append the tagged ranges that no pool has to the pool with that tag. */
+  /** Append the tagged ranges that no pool has to the pool with that tag, unless several pools have the tag. */
   readonly grow: boolean
   /** The ID of a former cluster whose records this one takes over. */
   readonly adopt?: string | undefined
@@ -299,7 +299,7 @@ async function recordFailure(pools: readonly PoolPlan[], failure: string, pass: 
   }
 }
 
-/** Applies the changes to NetBox, and returns those that it has refused. The next pass plans them again. */
+/** Applies changes to NetBox until the time is up, and returns those that it has refused. The next pass plans them again. */
 async function writeRecords(changes: readonly RecordChange[], tag: string, pass: Pass): Promise<readonly Conflict[]> {
   const { ask, options, result, writesUntil } = pass
   const refused: Conflict[] = []

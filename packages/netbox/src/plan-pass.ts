@@ -36,7 +36,7 @@ import {
   type Use,
 } from './records.ts'
 
-/** The record of a released IP is deleted after this time. */
+/** The record of a released IP is deleted this long after its last update, unless a person has edited it or added data. */
 const KEEP_RELEASED_MS = 24 * 3_600_000
 /** A reservation with more IPs than this gets no records for its unused ones. */
 const MAX_RECORDED_RESERVATION_SIZE = 256n
@@ -78,7 +78,10 @@ export interface PoolChanges extends Exclusion {
   readonly growth: readonly Span[]
   /** The IPs that are not assigned automatically, because their records carry the data of a person or of a former cluster. */
   readonly kept: Readonly<Record<string, KeptEntry>>
-  /** The further fields of the exclusion's report. */
+  /**
+   * The ranges that other machines' records close (`foreign`), and those that prefixes and IP ranges close (`blocked`). A shared
+   * pool also lists the ranges that this pass has read (`seen`), and the IP families that can get more spares (`refills`).
+   */
   readonly lists: Pick<NetBoxReport, 'foreign' | 'blocked' | 'seen' | 'refills'>
   readonly conflicts: readonly Conflict[]
 }
@@ -89,7 +92,9 @@ export interface PassPlan {
   readonly changes: readonly RecordChange[]
   /** Tagged addresses that no pool has or gets. */
   readonly lacking: readonly Span[]
-  /** The other clusters that have records with the tag, each with those addresses that this cluster holds. */
+  /**
+   * Up to MAX_OTHER_CLUSTERS other clusters that have records with the tag, each with the IPs that this cluster has taken over.
+   */
   readonly otherClusters: ReadonlyMap<string, readonly Ip[]>
 }
 
@@ -198,7 +203,7 @@ function* listUses({ pools, outside }: AddressPlan): Generator<readonly [Ip, Use
 }
 
 function useOf({ state, services, reservation, holding }: Stretch): Use | undefined {
-  // A restored claim may name Services that have not come back yet.
+  // A restored claim may name Services that have not come back yet. `shownBy` lists those whose status has the IP.
   const users = holding?.claim?.restoredAt === undefined ? services : services.filter((key) => holding.shownBy.includes(key))
   if (state === 'used' && users.length > 0) return { status: 'active', text: users.join(', ') }
   if (state === 'used' || state === 'cool-down')

@@ -54,8 +54,7 @@ export interface NetBoxFacts {
   /** The active prefixes and IP ranges with the tag. */
   readonly grants: readonly Block[]
   /**
-   * The blocks that were read but are no grants. One that got the tag during this sync is among them, because its records were
-   * not read.
+   * The blocks that were read, except `grants`. One that got the tag during this sync is here, because its records were not read.
    */
   readonly others: readonly Block[]
   /** The IP records, sorted by ID. */

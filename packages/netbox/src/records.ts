@@ -60,7 +60,7 @@ export const hasPersonsData = (record: IpRecord): boolean => record.isExtended |
  */
 export type Ownership = 'ours' | 'given' | 'former' | 'foreign'
 
-/** Whether a record lacks our tag or is assigned to an interface, and so cannot be of this cluster or a predecessor. */
+/** Whether a record lacks our tag or is assigned to an interface. It then counts as another machine's, whoever wrote it. */
 export const isOfAnotherMachine = ({ tags, isAttached }: IpRecord, tag: string): boolean => !tags.includes(tag) || isAttached
 
 /** Classifies a record. `held` is its IP's entry in this cluster's address plan, if the IP is in use or in cooldown. */
