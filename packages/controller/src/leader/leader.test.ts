@@ -42,6 +42,9 @@ function stage() {
     candidate,
     asked,
     lease: () => lease,
+    setLease: (stored: LeaseView | undefined) => {
+      lease = stored
+    },
     /** Messages of this candidate are lost from now on. */
     setAway: (who: string | undefined) => {
       away = who
@@ -187,4 +190,25 @@ test('a late renewal keeps the term, and another leader in between ends it', asy
   await released
   expect([b.changes, a.leader.leads()]).toEqual([[true, false], true])
   expect(a.leader.term()).not.toBe(first)
+})
+
+test.each([
+  ['restored', ['leads', 'pauses', 'restored', 'leads']],
+  ['deleted', ['leads', 'pauses', 'leads']],
+  ['unchanged', ['leads', 'pauses', 'leads']],
+] as const)('a leader whose Lease is %s during an outage hears %j', async (fate, expected) => {
+  const { clock, candidate, lease, setLease, setAway } = stage()
+  const { leader } = candidate('a')
+  const heard: string[] = []
+  leader.onChange((leads) => heard.push(leads ? 'leads' : 'pauses'))
+  leader.onRestored(() => heard.push('restored'))
+  await clock.pass(1_000)
+  const snapshot = lease()
+  await clock.pass(60_000)
+  setAway('a')
+  await clock.pass(30_000)
+  setLease({ restored: snapshot, deleted: undefined, unchanged: lease() }[fate])
+  setAway(undefined)
+  await clock.pass(60_000)
+  expect(heard).toEqual(expected)
 })

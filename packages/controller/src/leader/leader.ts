@@ -16,7 +16,7 @@ import {
   stepLead,
   writeWithin,
 } from '@clarion/core'
-import type { LeasePort } from '@clarion/kube'
+import { isNewer, type LeasePort } from '@clarion/kube'
 import type { Clock } from '@clarion/program'
 
 export const NOT_LEADING = 'another controller may be leading'
@@ -42,6 +42,11 @@ export interface Leader {
   join(): void
   /** Calls the listener whenever `leads()` changes, and at once if this controller leads. Returns a function that unsubscribes. */
   onChange(listener: (leads: boolean) => void): () => void
+  /**
+   * Sets the listener for a restore of etcd. The Lease is renewed every few seconds, so a snapshot has an older version of it than the
+   * one last seen. A leader reads that version before it can renew, so the listener is called before the leadership returns.
+   */
+  readonly onRestored: (listener: () => void) => void
   /** Returns why no write may be sent now, or undefined if this controller leads. Writes that need the Lease check it last. */
   readonly whyNotWrite: () => string | undefined
   /** Returns the timeout in milliseconds for a write that begins now, so that it ends before another controller can lead. */
@@ -52,7 +57,7 @@ export interface Leader {
 
 /** What the other parts need of the election. Every replica watches the cluster, but only the leader plans and writes assignments. */
 export type LeaderView = Pick<Leader, 'leads' | 'onChange'>
-export type Election = LeaderView & Pick<Leader, 'term'>
+export type Election = LeaderView & Pick<Leader, 'term' | 'onRestored'>
 
 export function startLeader({
   requestLease,
@@ -65,6 +70,7 @@ export function startLeader({
   /** The state of the election. The pure `stepLead` returns the next one, and perhaps a request to send. */
   let lead: Lead = startLead(me, times, clock.now(), false)
   const listeners = new Set<(leads: boolean) => void>()
+  let reportRestore = () => {}
   let wasLeading = false
   let cancelTimer = () => {}
   let requestInFlight = Promise.resolve()
@@ -77,6 +83,7 @@ export function startLeader({
     const before = lead.lease
     const [after, request] = stepLead(lead, event)
     lead = after
+    if (hasGoneBack(before, lead.lease)) reportRestore()
     if (lead.lease !== undefined && holderOf(lead.lease) !== holderOf(before)) onHolderChanged(lead.lease)
     if (request !== undefined) requestInFlight = send(request)
     setTimer()
@@ -128,6 +135,9 @@ export function startLeader({
       if (wasLeading) listener(true)
       return () => void listeners.delete(listener)
     },
+    onRestored(listener) {
+      reportRestore = listener
+    },
     whyNotWrite: () => (leads() ? undefined : NOT_LEADING),
     writeWithin: () => writeWithin(lead, clock.now()),
     async stop(settled) {
@@ -162,3 +172,6 @@ export function startLeader({
 }
 
 const holderOf = (lease: Lead['lease']) => (typeof lease === 'object' ? lease.holder : lease)
+
+const hasGoneBack = (before: Lead['lease'], after: Lead['lease']): boolean =>
+  typeof before === 'object' && typeof after === 'object' && isNewer(before.version, after.version)
