@@ -102,6 +102,7 @@ test.each([
   '{apiVersion: v1, kind: Service, metadata: {name: a, annotations: {kube-vip.io/loadbalancerIPs: 192.0.2.1}}, spec: {type: LoadBalancer, loadBalancerIP: 192.0.2.1}}',
   '{apiVersion: v1, kind: Service, metadata: {name: a, annotations: {lbipam.cilium.io/sharing-key: x, metallb.universe.tf/allow-shared-ip: x}}, spec: {type: LoadBalancer}}',
   '{apiVersion: metallb.io/v1beta1, kind: IPAddressPool, metadata: {name: a, labels: {b: c}}, spec: {addresses: [], serviceAllocation: {serviceSelectors: [{matchLabels: {any: thing}}]}}, status: {}}',
+  '{apiVersion: v1, kind: Service, metadata: {name: a, annotations: {kube-vip.io/ignore: "true"}}, spec: {type: LoadBalancer}}',
   '{apiVersion: v1, kind: ConfigMap, metadata: {name: config}, data: {config: "a: b"}}',
   '{apiVersion: metallb.io/v1beta1, kind: MetalLB, metadata: {name: metallb}, spec: {logLevel: debug}}',
   '{apiVersion: crd.projectcalico.org/v1, kind: BGPPeer, metadata: {name: tor}, spec: {asNumber: 64512}}',

@@ -22,6 +22,8 @@ const FOREIGN_EQUIVALENTS = new Map<string, RequestName>([
 const FOREIGN_PREFIX = /^(kube-vip\.io|purelb\.io|lbipam\.cilium\.io|[a-z-]+\.openelb\.kubesphere\.io)\//
 /** Matches the annotations that other load balancers write themselves. They get no hint, because no user has asked for anything. */
 const FOREIGN_STATUS_ANNOTATION = /\/(vipHost|hwaddr|requestedIP|active-endpoint.*|pool-type|allocated-.*|announcing-.*)$/
+/** This annotation keeps kube-vip away from a Service. It gets no hint, because without it both programs might announce the IP. */
+const KUBE_VIP_IGNORE = 'kube-vip.io/ignore'
 const MAX_HINTS = 10
 
 /** Matches what a template renders for an unset value in Go, JSON or Python. */
@@ -61,6 +63,7 @@ export function serviceHints(
   if (isPlainObject(annotations) && readMoveOnTermination(annotations) === undefined)
     hints.push(`annotation ${MOVE_ON_TERMINATION} has no effect: its value must be "true" or "false"`)
   for (const name of isPlainObject(annotations) ? Object.keys(annotations) : []) {
+    if (name === KUBE_VIP_IGNORE) continue
     const equivalent = FOREIGN_EQUIVALENTS.get(name)
     if (equivalent !== undefined && !hasRequest(equivalent))
       hints.push(`annotation ${name} has no effect: Clarion reads metallb.io/${equivalent}`)
