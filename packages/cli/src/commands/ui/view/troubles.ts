@@ -57,6 +57,11 @@ export function listHeadlines(survey: Survey, findings: readonly CheckFinding[])
 export const listProblems = (findings: readonly CheckFinding[]): readonly (readonly Trouble[])[] =>
   arrangeByCause(findings.filter(isProblem)).map((group) => group.map(toTrouble))
 
+/** Names a cause as its own row on the page does. A problem of the whole cluster may have neither a subject nor a state. */
+function describeCause({ kind, name = CHECKS[kind].check, state }: CheckFinding): string {
+  return state === undefined ? name : `${name}, ${state}`
+}
+
 function toTrouble({
   kind,
   name = CHECKS[kind].check,
@@ -67,7 +72,7 @@ function toTrouble({
   remedy: ownRemedy,
   causes: [cause],
 }: CheckFinding): Trouble {
-  const fullRemedy = cause ? `solve its cause first: ${cause.name}, ${cause.state}` : (ownRemedy ?? '')
+  const fullRemedy = cause ? `solve its cause first: ${describeCause(cause)}` : (ownRemedy ?? '')
   // The remedy for a blocked mass release ends in a kubectl command, which is split off so that the UI can offer to copy it.
   const [remedy = '', command] = kind === 'held-release' ? fullRemedy.split(/ (?=kubectl )/) : [fullRemedy]
   // The page appends the elapsed time to the state, as in "lost for 12 s".
