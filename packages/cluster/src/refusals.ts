@@ -75,7 +75,7 @@ export class Refusals {
   /** The objects whose turn is running, each with the function that cancels its deadline. */
   readonly #runningTurns = new Map<string, () => void>()
   #endedCount = 0
-  /** The immediate turns that ended writes have earned, and that are not spent yet. */
+  /** How many retries may start without waiting for the timer. It rises when a queued write succeeds or is no longer wanted. */
   #earnedTurns = 0
   #cancelRegularTurn: (() => void) | undefined
   #isClosed = false
@@ -237,7 +237,7 @@ export function isFromAdmission(message: string): boolean {
   return ADMISSION_MESSAGE.test(message)
 }
 
-/** Whether RBAC, admission or a schema refused the write. `Refusals` logs such a failure, so the writer does not. */
+/** Whether RBAC, admission or a schema refused the write. */
 export function isRefusal({ why, message }: { readonly why: string; readonly message: string }): boolean {
   return why === 'Forbidden' || why === 'Invalid' || isFromAdmission(message)
 }

@@ -220,8 +220,8 @@ function findRecordable(pool: PoolPlan, areas: readonly Area[]): readonly Span[]
 }
 
 /**
- * Chooses a pool's spares for each family. It prefers the current spares, then our released records, then the lowest IPs without
- * a record.
+ * Chooses a pool's spares for each family: the free IPs to record in NetBox for this cluster in advance. It prefers the current
+ * spares, then other free IPs that still have a record of this cluster, then the lowest IPs without a record.
  */
 function chooseSpares(pool: PoolPlan, { areas, ours, kept }: Ledger, { clusterIds }: PassFacts): readonly (readonly [Ip, Use])[] {
   const count = pool.view.netbox?.spares ?? 0
@@ -272,7 +272,7 @@ function planPool(
   return { pool, growth, conflicts, lists, kept: fitKept(name, addresses, keptHere, spares), ...exclusion }
 }
 
-/** Reports the IPs that a Service uses although NetBox closes them. */
+/** Reports the IPs that a Service uses although NetBox's data forbids this cluster to assign them. */
 function findConflicts(stretch: Stretch, closed: readonly Closure[]): readonly Conflict[] {
   if (stretch.state !== 'used') return []
   return spansWithin(closed, stretch).map(({ first, family, why }) => {

@@ -25,7 +25,10 @@ export interface Asking {
   readonly onFrame: (frame: Uint8Array, link: Link) => void
 }
 
-/** Sends the request on every link that has a carrier, and listens for a second. Returns the links, or why the sockets could not be opened. */
+/**
+ * Sends the request on each of the links that has a carrier, and listens for a second. Returns their names, or why opening a
+ * socket or sending failed.
+ */
 export async function askOnLinks(links: readonly Link[], asking: Asking): Promise<Reading<readonly string[]>> {
   const { frames, onFrame } = asking
   const sockets: { readonly link: Link; readonly socket: PacketSocket }[] = []

@@ -27,8 +27,8 @@ export async function findLifeless(
 }
 
 /**
- * Returns the dead nodes: those from `findLifeless`, which Kubernetes has not noticed yet, and the NotReady ones. A NotReady node
- * that the speakers still hear has only lost its kubelet.
+ * Returns the dead nodes: those from `findLifeless`, which Kubernetes has not noticed yet, and the NotReady ones that the
+ * speakers are not known to hear.
  */
 export function findDeadNodes({ connection, speakers }: ClusterSurvey, lifeless: ReadonlySet<string>): ReadonlySet<string> {
   const lost = listLost(speakers.nodes)

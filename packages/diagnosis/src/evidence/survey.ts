@@ -130,8 +130,8 @@ export function isOnlyRouted({ connection: { facts }, allocation: { config } }: 
 }
 
 /**
- * Whether the lack of an owner is meaningful: a speaker has answered, or ServiceL2Status objects can be read. A folder without
- * any such object has only manifests.
+ * Whether the lack of an owner is meaningful: a speaker has answered, or ServiceL2Status objects can be read. A folder must
+ * contain at least one, because it may otherwise hold just manifests.
  */
 export function areOwnersKnown({ connection: { unread, client, facts }, speakers }: ClusterSurvey): boolean {
   return speakers.isLive || (client === undefined ? facts.announced.size > 0 : !unread.has('ServiceL2Status'))

@@ -80,7 +80,7 @@ const seemsWrongNamespace = ({ facts }: ClusterConnection): boolean =>
 export const cannotSeeOwners = (connection: ClusterConnection): boolean =>
   connection.unread.has('ServiceL2Status') || seemsWrongNamespace(connection)
 
-/** Returns a row for each IP and each node that answers for it, or one row without a node. */
+/** Returns a row per Service, IP and answering node. If no node is known to answer, the row has no node. */
 export function reportOwners(connection: ClusterConnection, states: readonly SpeakerState[]): readonly OwnerReport[] {
   // A speaker truncates a long list of IPs. It then counts as not heard, so that its ServiceL2Status objects fill the gap.
   const fullyReported = new Set(states.filter(({ addresses }) => addresses.more === 0).map(({ node }) => node))

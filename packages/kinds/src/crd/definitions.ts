@@ -38,7 +38,10 @@ const poolColumns = [
 const nodeSelectorsColumn = wide(text('Node Selectors', '.spec.nodeSelectors'))
 const serviceColumns = [text('Service Name', '.status.serviceName'), text('Service Namespace', '.status.serviceNamespace')]
 
-/** All CRDs. MetalLB's kinds have its columns, and like there no short names or categories (metallb-compatibility.md#objects). */
+/**
+ * Clarion's CRDs. The metallb.io kinds match MetalLB's own CRDs in `kubectl get`: they have the same columns, and no short names
+ * or categories (metallb-compatibility.md#objects).
+ */
 export const DEFINITIONS = [
   {
     ...metallb,

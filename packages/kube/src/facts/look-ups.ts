@@ -20,7 +20,7 @@ export interface LookUpOptions {
 export class ServiceLookUps {
   readonly #options: LookUpOptions
   readonly #running = new Map<ServiceKey, Promise<void>>()
-  /** The Services that were requested again during their GET. They need another, because its response may predate that request. */
+  /** The Services that need another GET, because they were enqueued again or changed in the store during the running one. */
   readonly #requeued = new Set<ServiceKey>()
   #isClosed = false
 

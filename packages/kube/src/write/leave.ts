@@ -43,7 +43,7 @@ export async function cleanService(client: Pick<ApiClient, 'request'>, { key, ui
   return answer.ok || answer.status === 404 ? DONE : outcomeOf(answer)
 }
 
-/** Deletes a claim, whatever its phase. Call this only after every controller has stopped. */
+/** Deletes a claim, whatever its phase. A controller that still runs may create it again. */
 export async function dropClaim(client: Pick<ApiClient, 'request'>, { address, uid }: ClaimView): Promise<Outcome> {
   const body = { apiVersion: 'v1', kind: 'DeleteOptions', preconditions: { uid } }
   const answer = await client.request({ method: 'DELETE', path: `${pathOf('AddressClaim')}/${claimName(address)}`, body })

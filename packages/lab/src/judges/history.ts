@@ -86,7 +86,10 @@ export type Breach =
   | ({ readonly breach: 'TwoAnswerers'; readonly ms: number } & Conflict)
   | ({ readonly breach: 'NobodyAnswered'; readonly ms: number } & Gap)
 
-/** Returns a breach for each time that two machines answered for longer than `ms`. */
+/**
+ * Returns a breach for each time that two machines claimed the IP for longer than `ms`, by ARP frames of any kind. If no frame
+ * claims the IP, it returns NothingHeard.
+ */
 export function neverTwoAnswerersLongerThan(
   ms: number,
   records: readonly ArpRecord[],

@@ -9,7 +9,7 @@ export interface StreamSettings {
   readonly clock: Clock
   readonly sealing: Sealing
   readonly compress: boolean
-  /** Calls `run`, and logs an exception under the name `what` instead of throwing it. */
+  /** Calls `run` unless the node is closed. An exception is logged under the name `what` instead of being thrown. */
   readonly safely: (what: string, run: () => void) => void
 }
 

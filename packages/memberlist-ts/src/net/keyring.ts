@@ -14,7 +14,7 @@ import type { Clock } from './clock.ts'
 
 /** A peer that uses another key also gets a copy with the newest key this often. If it lacks that key, it logs an error. */
 const OFFER_MS = 10_000
-/** A replaced key is kept at least this long, for members that have sent nothing since the replacement. */
+/** An unused key expires this long after it was replaced. The delay is for members that have sent nothing since. */
 const KEEP_MS = 600_000
 /** A replaced key is also kept this long after a peer last used it, because that peer may return from a long partition. */
 const KEEP_FOR_ADDRESS_MS = 86_400_000

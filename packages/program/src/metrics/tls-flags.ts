@@ -1,4 +1,7 @@
-/** The `--tls-*` flags. They take the names of Go's crypto/tls, as in MetalLB, which are translated to Node's here. */
+/**
+ * The `--tls-*` flags. As in MetalLB, they take the names of Go's crypto/tls, and curves by number. This file translates them to
+ * Node's names.
+ */
 import type { SecureVersion } from 'node:tls'
 import { type Flag, FlagRefused, oneOf } from '../process/flags.ts'
 

@@ -116,7 +116,7 @@ export function simulateRestore(
   return { predictions, index: simulation.index }
 }
 
-/** Returns undefined if the Service neither keeps nor gets the address. */
+/** Returns undefined unless the Service keeps or gets the address. One that does not exist yet also needs a claim on it. */
 function describeSuccess(address: Ip, simulated: SimulatedService, facts: ClusterFacts): Verdict | undefined {
   const { view, decision, index, now, outranked } = simulated
   const success = (result: Verdict['result'], message: string): Verdict => ({ result, by: null, message, remedy: null })

@@ -32,7 +32,10 @@ const URL_CREDENTIALS = /(:\/\/)[^\s/@]+@/g
 /** These keys are dropped, because their values are large and do not help a diagnosis. */
 const OMITTED_KEYS: ReadonlySet<string> = new Set(['managedFields', 'kubectl.kubernetes.io/last-applied-configuration'])
 
-/** Removes secrets from a text. JSON is redacted field by field, whether it is the whole text or the end of a line. */
+/**
+ * Removes secrets from a text. JSON is redacted field by field if it is the whole text, or runs from a line's first `{` to its
+ * end.
+ */
 export function redactText(text: string): string {
   const withoutKeys = SECRET_FORMATS.reduce((result, form) => result.replaceAll(form, REDACTED), text)
   return redactJson(withoutKeys) ?? withoutKeys.split('\n').map(redactLine).join('\n')

@@ -1,4 +1,4 @@
-/** `clarion doctor` runs all checks that are possible from this machine, and names those that it skips. */
+/** `clarion doctor` runs the checks that are possible from this machine. `-o wide` also lists those that it skips. */
 
 import {
   type ClusterConnection,

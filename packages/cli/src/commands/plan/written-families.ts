@@ -43,7 +43,10 @@ export function familiesOfCluster({ serviceCidrs }: ClusterFacts): readonly Fami
   return serviceCidrs?.get('kubernetes')?.map(({ family }) => family) ?? []
 }
 
-/** A new Service gets the cluster's default family, and a second one only if the cluster has two. */
+/**
+ * Returns the families of a new Service. The first is the one in its manifest, or else the cluster's default. Unless it is
+ * SingleStack, it also gets the other family if the cluster has that.
+ */
 export function newFamilies(
   manifest: Families,
   written: WrittenFamilies | undefined,

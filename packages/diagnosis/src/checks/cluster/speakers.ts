@@ -125,8 +125,8 @@ function findOtherKeys({ speakers, connection }: Evidence): readonly NodeFault[]
 }
 
 /**
- * Finds the speakers that know only a former gossip key. Speakers read the key when they start, so such a speaker would be cut
- * off from gossip if the others restarted first.
+ * Finds the speakers that still use a former gossip key. A restart makes the other speakers forget that key, so such a speaker
+ * would be cut off from gossip if they restarted first.
  */
 export function findFormerKeys({ states, connection }: Evidence): readonly Finding[] {
   const words = {

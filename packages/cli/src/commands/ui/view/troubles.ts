@@ -1,6 +1,11 @@
 /**
- * Builds the UI's list "Needs attention". A "trouble" is one object with its state, reason and fix, such as a lost node. Troubles
- * come from the findings of the checks that the UI shares with `doctor`, and from data that the UI cannot read.
+ * Builds the UI's list "Needs attention". The terms, from input to output:
+ *
+ *     finding         a result of a check that the UI shares with `doctor`
+ *     problem         a finding of the worst level; warnings and notes are milder
+ *     read failure    data that the UI cannot get, such as a kind that it may not list
+ *     trouble         a finding or read failure, worded for the page: a subject such as a node, with its state, reason and fix
+ *     AttentionItem   an entry of the list, which merges the troubles that have the same words
  */
 
 import type { Unread } from '@clarion/cluster'

@@ -142,7 +142,7 @@ const namesOf = (items: readonly { readonly name: string }[]): string => items.m
 
 /**
  * Finds MetalLB's containers that `kubectl apply` would leave in the pod, because it removes only those in its last-applied
- * annotation. A tool that owns the workload, such as Flux, removes them itself.
+ * annotation. Helm, Flux and Argo CD remove them themselves.
  */
 export function findLeftoverContainers({ theirs }: Pair): readonly Difference[] {
   const lastAppliedPod = at(readYaml(theirs.object.metadata.annotations[LAST_APPLIED]), 'spec', 'template', 'spec')

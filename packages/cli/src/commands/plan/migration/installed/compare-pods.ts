@@ -177,7 +177,7 @@ export function compareSecurity({ theirs, ours }: Pair): readonly Difference[] {
 /** Parses a resource limit. Zero or none means unlimited. */
 const readLimit = (text: string | undefined): number => parseQuantity(text) || Number.POSITIVE_INFINITY
 
-/** Limits that were chosen for MetalLB can kill or throttle Clarion (docs/performance.md#limits). */
+/** Limits that were chosen for MetalLB can kill or throttle Clarion (docs/production.md#size-the-pods). */
 export function compareResources({ theirs, ours }: Pair, neededMib: number, isChart: boolean): readonly Difference[] {
   const { requests, limits } = theirs.main.resources
   const mayBeKilled = readLimit(limits.memory) < neededMib * MIB

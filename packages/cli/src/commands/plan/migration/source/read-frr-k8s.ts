@@ -137,7 +137,8 @@ function listPeeredNodes(
     const node = nodes.get(name)
     const lacksSpeaker = withSpeaker.size > 0 && !withSpeaker.has(name) // If none is found, the labels are probably wrong.
     if (node === undefined || lacksSpeaker || routers.length === 0) return []
-    // If the configuration is refused, the steps wait for every peer, which is safer than waiting for none.
+    // If the configuration is refused or no peer selects the node, the steps wait for every peer, which is safer than waiting for
+    // none.
     const selected = bgp === undefined ? [] : peersOn(bgp, node)
     const peers = selected.length > 0 ? selected : (config.bgp?.peers ?? [])
     return { name, routers, peers: peers.map((peer) => peer.name) }

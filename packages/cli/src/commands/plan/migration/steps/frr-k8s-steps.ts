@@ -121,8 +121,8 @@ export interface Rollback {
 }
 
 /**
- * Returns the steps of the rollback. With frr-k8s they replace the speakers node by node. MetalLB's speakers are Ready without a
- * session, so a rolling update would withdraw all routes before frr-k8s has started.
+ * Returns the steps of the rollback. If frr-k8s runs the sessions, they replace the speakers node by node. MetalLB's speakers are
+ * Ready without a session, so a rolling update would withdraw all routes before frr-k8s has started.
  */
 export function restoreMetalLB(
   { frrK8s, live }: SourceChange,
