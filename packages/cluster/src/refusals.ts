@@ -1,6 +1,6 @@
 /**
- * Retries the writes that RBAC or admission has refused, until they succeed or are no longer wanted. The program has to poll,
- * because no watch event says that a role or a policy was corrected. First tries do not pass through here.
+ * Retries failed writes, mostly those that RBAC or admission has refused. The program has to poll, because no watch event says
+ * that a role or a policy was corrected. First tries do not wait here.
  *
  * Writes with the same effect, namespace and cause form a group, because they are likely to be allowed together. A "turn" is one
  * retry, and the groups share one regular turn per second. So if a policy refuses 5,000 Services of one team for ever, another
@@ -75,7 +75,7 @@ export class Refusals {
   /** The objects whose turn is running, each with the function that cancels its deadline. */
   readonly #runningTurns = new Map<string, () => void>()
   #endedCount = 0
-  /** How many retries may start without waiting for the timer. It rises when a queued write succeeds or is no longer wanted. */
+  /** How many retries may start without waiting for the timer. It rises when a write leaves the queue. */
   #earnedTurns = 0
   #cancelRegularTurn: (() => void) | undefined
   #isClosed = false

@@ -12,9 +12,9 @@ import { askLocalSpeaker, probeMachine } from './evidence/machine.ts'
 import { type Examination, evaluateInstallation, listAttempts } from './verdict.ts'
 
 export interface ExamineOptions extends Pick<ProbeOptions, 'memory' | 'onProgress'> {
-  /** The IPs that the user has named. If there are any, only they are probed. */
+  /** The IPs that the user has named. If there are any, no other IP of a Service is probed. */
   readonly named: readonly Ip[]
-  /** When to open test connections. Some servers count them, so a run that will be repeated anyway uses "if healthy". */
+  /** When to connect to Services. Some servers count connections, so a run that will be repeated anyway uses "if healthy". */
   readonly connects: 'always' | 'if healthy' | 'never'
 }
 

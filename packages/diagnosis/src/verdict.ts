@@ -1,6 +1,6 @@
 /**
- * The verdicts that `explain`, `doctor` and the page show. Objects and speakers can prove that a Service fails. Only a connection can prove
- * that it works, and connect/classify-trial.ts classifies those.
+ * The verdicts of `explain` and `doctor`. Objects and speakers can prove that a Service fails. Only a connection can prove that
+ * it works, and connect/classify-trial.ts classifies those.
  */
 import { countOf } from '@clarion/ui'
 import { isProblem } from './checks/finding.ts'
@@ -80,9 +80,9 @@ export interface Examination {
   readonly findings: readonly FindingLine[]
   /** The Services with a problem that leaves them without an address, a ready pod, or a node that announces them. */
   readonly down: readonly string[]
-  /** The number of announced Services. */
+  /** The number of announced Services in the scope of the run. It is 0 if only this machine was checked. */
   readonly announced: number
-  /** The connection test of each announced Service, for at most MAX_TRIED of them. */
+  /** The connection tests, one for each chosen Service, and at most MAX_TRIED. */
   readonly connections: readonly Attempt[]
 }
 

@@ -1,6 +1,6 @@
 /**
- * The kinds of objects that Clarion reads and writes: one file for each, with its schema, its view for `core`, and the object that Clarion
- * writes. `crd/` derives the CRDs from the same schemas. This package does not know where an object comes from.
+ * The kinds of objects that Clarion reads and writes: their schemas, their views for `core`, and the objects that Clarion writes.
+ * `crd/` derives the CRDs from the same schemas. This package does not know where an object comes from.
  */
 export * from './clarion/address-claim.ts'
 export * from './clarion/address-quota.ts'

@@ -5,8 +5,8 @@
  *
  * - A pass reads all data of a tag before it writes any. It fails if nothing has the tag, because a missing permission gives an empty
  *   list and no error.
- * - The exclusion is written before the records, so that a slow or read-only NetBox cannot delay the closing of an IP.
- * - The plan ignores the exclusions of earlier passes. Otherwise an IP that was closed once could stay closed forever.
+ * - A tag's exclusions are written before its records, so that slow or refused writes of those cannot delay the closing of an IP.
+ * - The plan ignores which IPs earlier passes have closed. Otherwise an IP that was closed once could stay closed forever.
  * - Updates and deletions send `If-Match`, because a person may take a record over between the read and the write.
  * - A failed request is not retried. The next pass reads again, so a lost response creates no duplicate.
  * - A pool grows only after the controller has reported on its exclusion. They reach the controller on separate watches, so it could

@@ -1,4 +1,4 @@
-/** Colours, if the output is a terminal and NO_COLOR is not set. */
+/** Colours the output on a terminal, unless NO_COLOR is set or TERM is `dumb`. */
 import { createColors } from 'picocolors'
 
 export interface Paint {

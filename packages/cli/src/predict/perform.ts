@@ -1,5 +1,6 @@
 /**
- * Applies the allocator's writes ("effects") to Services and AddressClaims in memory, with the preconditions of the real writes.
+ * Applies the allocator's writes ("effects") to Services and AddressClaims in memory. It checks the preconditions on the written
+ * object, but not those on other objects.
  */
 import {
   awaitedAfter,

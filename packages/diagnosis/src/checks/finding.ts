@@ -2,7 +2,7 @@
 
 /**
  * Only a problem changes the exit code. run-checks.ts lowers a problem to a warning if no observed failure confirms it. A warning
- * may be intended, or harmless. A note is no fault. A skipped check was not possible from here, and the message has the reason.
+ * may be intended, or harmless. A note is no fault. A skipped check has no result, and the message has the reason.
  */
 export type Level = 'ok' | 'note' | 'warning' | 'problem' | 'skipped'
 
@@ -28,9 +28,9 @@ export interface Finding {
   readonly state?: string
   /** When the symptom began, in RFC 3339. */
   readonly since?: string | null
-  /** The name of the reason in docs/reference/reasons.md, if it has one. */
+  /** The name of the reason, if it has one, such as those in docs/reference/reasons.md. */
   readonly why?: string
-  /** A complete line that `doctor` prints in place of "name: state: message". */
+  /** A complete line that `doctor` prints in place of "name: state: message", unless another finding explains this one. */
   readonly line?: string
   /**
    * `doctor` merges the findings of one entry in `CHECKS` that have the same level and key, even if their messages differ. The

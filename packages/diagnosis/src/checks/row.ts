@@ -46,8 +46,8 @@ export interface Row<Kind extends string> {
    */
   readonly otherwise?: Find
   /**
-   * Words what the row's notes and warnings leave open, such as "Perhaps no load balancer announces shop/web." `doctor` adds this
-   * sentence to its verdict, which then cannot be "Works".
+   * Words what the row's notes and warnings leave open, such as "Perhaps no load balancer announces shop/web." If `doctor` finds
+   * no problem, it adds this sentence to its verdict, which then cannot be "Works".
    */
   readonly doubt?: (names: string) => string
   /** The row's problems name Services that serve no client. */
@@ -56,7 +56,7 @@ export interface Row<Kind extends string> {
   readonly stopsServices?: true
   /** `explain` has a section of its own for this topic, so it does not repeat the row's findings as notes. */
   readonly hasSection?: true
-  /** The row needs only this machine, so it also runs with the few permissions of a speaker's account. */
+  /** The row also runs with the few permissions of a speaker's account. Most such rows check this machine. */
   readonly isLocal?: true
 }
 

@@ -6,10 +6,9 @@
  * For example, a default-deny policy keeps the controller from the API server. It then makes no gossip key, the speakers wait, and no
  * Service gets an IP. The problems are `no-leader` and `gossip-key`. Gossip is not checked, and each Service stands under `no-leader`.
  *
- * The level is decided here too. A problem is a failure that was seen: an IP of a Clarion Service that should serve does not, a part of
- * Clarion is down or refuses its configuration, or Clarion reports that a configured way of failover is broken. What only follows from
- * settings, or from a probe of this machine, is a warning, unless it explains such a failure. So a NIC without a cable is a warning until
- * a Service is not announced because of it.
+ * The level is decided here too. A problem is a failure that was seen (`Row.isSeen`), such as an IP that does not serve, or a
+ * part of Clarion that is down. A mere suspicion, as from a setting, is a warning, unless it explains such a failure. So a spare
+ * NIC without a cable is a warning until a Service is not announced because of it.
  */
 
 import { nameSome } from '../cluster/speaker-answers.ts'

@@ -1,5 +1,5 @@
 /**
- * All checks, in the order in which they run and are printed: a cause stands before what it explains. The last ones warn of later outages.
+ * All checks, in the order in which they run: a cause stands before what it explains.
  * A new check is one function from evidence to findings, and one row here. row.ts explains the fields.
  */
 

@@ -14,7 +14,7 @@ export interface ControllerState {
   readonly healthPort: number
   /** The kubelet's reason why the container does not run, such as OOMKilled. */
   readonly stoppedBy: string | undefined
-  /** The reasons why the controller is not ready. The list is empty if it is ready, and undefined if /readyz did not answer. */
+  /** The reasons why the controller is not ready, from a 503 of /readyz. Another status gives none, and no answer undefined. */
   readonly missing: readonly string[] | undefined
 }
 

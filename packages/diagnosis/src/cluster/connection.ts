@@ -18,9 +18,9 @@ export interface ClusterConnection extends SpeakerAccess {
   /** Clarion's namespace. */
   readonly namespace: string
   readonly facts: ClusterFacts
-  /** The kinds that could not be listed, each with the reason. */
+  /** The kinds that could not be read, each with the reason. An optional kind that is absent may count as empty instead. */
   readonly unread: ReadonlyMap<string, Unread>
-  /** Messages about unknown kinds and fields in a folder's manifests. An API server would refuse or drop them. */
+  /** Warnings about a folder's manifests, such as unknown kinds and fields. Only `connectCluster` looks for them. */
   readonly unknownNames: readonly string[]
   /** The Lease of the controllers' leader election. It is undefined for a folder, and if the Lease cannot be read. */
   readonly lease: LeaseView | 'absent' | undefined

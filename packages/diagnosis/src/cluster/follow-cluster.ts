@@ -20,16 +20,19 @@ import { backsUpServices, locateInstallation } from './installation.ts'
 import type { ClusterOptions } from './settings.ts'
 
 /**
- * A connection whose fields stay up to date. A kind that may not be listed appears in `unread`, and does not fail the command.
+ * A connection whose `facts` and `lease` stay up to date. A kind that may not be listed appears in `unread`, and does not fail
+ * the command.
  */
 export interface LiveConnection extends ClusterConnection {
   /** The context, server or folder: it tells this cluster from the user's others. */
   readonly place: string
   /** The kinds that are listed every 10 s, because they may not be watched. */
   readonly polled: ReadonlySet<string>
-  /** Why the API server does not answer, or undefined while it does. Meanwhile `facts` keeps the last known state. */
+  /**
+   * Why the API server cannot be used, such as a timeout or refused credentials. Meanwhile `facts` keeps the last known state.
+   */
   readonly whyUnreachable: string | undefined
-  /** When the API server last answered, in milliseconds since the epoch. */
+  /** When a poll of the Lease last got a success, a 403 or a 404, in milliseconds since the epoch. */
   readonly answeredAt?: number
 }
 

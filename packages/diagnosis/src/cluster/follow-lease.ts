@@ -28,9 +28,9 @@ const expiresAfterMs = ({ seconds }: LeaseView): number => 1_000 * (Math.min(sec
 export interface FollowedLease {
   /** The result of the last poll, or undefined if that failed. If the Lease has expired, `holder` is empty. */
   lease: ClusterConnection['lease']
-  /** Why the API server does not answer, or undefined while it does. */
+  /** Why the API server cannot be used, such as a timeout or refused credentials. It is undefined while the polls work. */
   whyUnreachable: string | undefined
-  /** When the API server last answered, in milliseconds since the epoch. */
+  /** When a poll last got a success, a 403 or a 404, in milliseconds since the epoch. */
   answeredAt: number
   /** Called when the API server answers again, after a failure or a long pause. */
   onReturn?: () => void

@@ -34,7 +34,7 @@ export interface Policy {
   readonly name: string
   /** Whether the policy's selector was read, and may match a pod of the Service. If false, the policy may be for other pods. */
   readonly selectsPods: boolean
-  /** No rule opens the port, so every client fails like this machine. Otherwise the policy may admit other clients. */
+  /** No rule opens the port, so every client fails at the pods that the policy selects. Otherwise it may admit other clients. */
   readonly admitsNobody?: boolean
 }
 

@@ -5,7 +5,7 @@ import type { ClusterLocation } from '@clarion/program'
 export interface Settings {
   /** Clarion's namespace. */
   readonly namespace: string
-  /** The value of -n, if it is not Clarion's namespace. */
+  /** The namespace of the Services to show. It comes from a -n that does not name Clarion's namespace, unless -A is given. */
   readonly serviceNamespace?: string | undefined
   readonly lbClass: string | undefined
   /** The speakers also announce from nodes with the label node.kubernetes.io/exclude-from-external-load-balancers. */

@@ -1,6 +1,6 @@
 /**
- * Finds a node with a broken pod network or firewall, by comparing a Service's node port on several nodes. Clarion moves no IP
- * for such a fault, because a move can cut off other Services. So the result tells the operator how to move them.
+ * Finds a node with a broken pod network or firewall, by comparing a Service's node port on a few nodes. Clarion moves no IP just
+ * because a node port fails, since a move can cut off other Services. So the result may tell the operator how to move them.
  */
 import type { ServiceView } from '@clarion/core'
 import { findEntrances } from '../prediction/entrances.ts'

@@ -1,6 +1,6 @@
 /**
- * Sends one request to a port, and waits for the reply. A handshake alone proves little: a stateful router may pass the SYN, and
- * drop all that follows.
+ * Connects to a port, sends a request if it knows the protocol, and waits for the reply. A handshake alone proves little: a
+ * stateful router may pass the SYN, and drop all that follows.
  */
 import { readFile } from 'node:fs/promises'
 import type { Socket } from 'node:net'

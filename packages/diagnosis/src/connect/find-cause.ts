@@ -4,7 +4,7 @@
  *     this machine ── Way ──▶ Node (proxy, firewall, pod network) ──▶ Pod (port)
  *
  * "Way" is the network path. The node port leads to the same pods, but by the node's own IP. So if all connections to the node
- * port work, the fault must be on the path to the external IP.
+ * port work from outside the cluster, the fault is probably on the path to the external IP.
  */
 import { BITS, cidrContains, familyOf, type Ip, ipFromInt, ipToInt } from '@clarion/inet'
 import { nameNodes } from '../words/name-nodes.ts'
@@ -82,8 +82,9 @@ const adviseOnPods = (trial: Trial, { port }: Failure): string =>
   `check that all pods listen on port ${port.targetPort}, and not only on 127.0.0.1: ${kubectlDescribe(trial)}`
 
 /**
- * Says whether the IP is the network or broadcast address of this machine's subnet. No host can have those, unless the subnet has
- * only two addresses (RFC 3021, RFC 4291 §2.6.1).
+ * Explains a failure of all ports by the IP being the network or broadcast address of this machine's subnet. Hosts should not
+ * have those, unless the subnet has at most two addresses (RFC 3021, RFC 4291 §2.6.1). Returns undefined if that is no likely
+ * cause.
  */
 export function whyUnusable({ own, address, ports }: Trial, { atNodePort }: Failure): string | undefined {
   const lan = own.find(({ subnet }) => cidrContains(subnet, address) && subnet.length < BITS[subnet.family] - 1)

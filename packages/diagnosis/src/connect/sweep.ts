@@ -1,9 +1,9 @@
 /**
  * Decides how many test connections each Service gets, and when. There are three phases:
  *
- * 1. The first SAMPLE_SIZE Services get enough connections to find one broken node. They start early, before the other
+ * 1. The first SAMPLE_SIZE Services are tested thoroughly, to find a single broken node. They start early, before the other
  *    connections can use up a rate limit.
- * 2. All other Services get one connection each.
+ * 2. The other Services get at most one connection for each IP.
  * 3. Those that failed in phase 2 are tried again, beside "controls": single connections to Services that have worked.
  *
  * If controls fail too, a rate limit may block this machine, so the failures prove nothing.

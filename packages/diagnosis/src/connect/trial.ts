@@ -27,7 +27,10 @@ export interface Trial {
   /** The addresses of this machine. */
   readonly own: readonly OwnAddress[]
   readonly vantage: Vantage
-  /** The node that gets the IP's traffic. Without a layer 2 owner it is any node, preferably one with a pod of the Service. */
+  /**
+   * The node that gets the IP's traffic, if its address is known. Without a layer 2 owner it is any node, preferably one with a
+   * pod of the Service.
+   */
   readonly node: Pick<NodeAddress, 'name' | 'ip'> | undefined
   /** The node accepted a connection to its own address. */
   readonly reachesNode: boolean
@@ -92,7 +95,10 @@ export interface Failure extends Share {
 export interface NodeComparison {
   readonly failing: readonly string[]
   readonly serving: readonly string[]
-  /** How to move the traffic, and the side effects. It is undefined unless the traffic would go to nodes that work. */
+  /**
+   * How to move the traffic, and the side effects. It is set if some nodes that would take over were tested, and these all
+   * worked. Only a few nodes are tested.
+   */
   readonly firstAid: string | undefined
 }
 

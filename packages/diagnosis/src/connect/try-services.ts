@@ -27,7 +27,9 @@ const ONE_CONNECTION = `Beyond a sample of ${SAMPLE_SIZE}, each Service got only
 interface TrialContext {
   readonly states: readonly SpeakerState[]
   readonly owners: readonly OwnerReport[]
-  /** Ports whose servers ban clients are tried only for these Services, which are the same in each round of `doctor --wait`. */
+  /**
+   * Ports whose servers ban clients are tried only for these Services, even if a later round of `doctor --wait` samples others.
+   */
   readonly sample: readonly ServiceKey[]
   /** Only this port is tried. */
   readonly port?: number | undefined

@@ -1,9 +1,12 @@
 /**
- * Gathers everything that the checks evaluate, in three steps. A `Reading` that was not gathered has the reason in `failure`.
+ * Gathers the evidence that the checks evaluate, in three steps. A `Reading` that was not gathered has the reason in `failure`.
  *
- *     survey       objects and the speakers' reports          the web page watches them
- *     inspection   further objects, and queries to the pods   the web page repeats it from time to time
- *     probes       packets from this machine, and a dry run   only `doctor` and `explain --connect` send them
+ *     survey       objects and the speakers' reports
+ *     inspection   further objects, queries to the pods, and TCP connections to lost nodes
+ *     probes       test connections to Services, checks of this machine, and a dry run that tests the webhook
+ *
+ * The web page keeps the survey up to date, and repeats the inspection from time to time. The probes are for `doctor` and,
+ * without the dry run, for `explain --connect`.
  */
 
 import type { HealthByNode, ServiceKey, ServiceView } from '@clarion/core'
@@ -57,7 +60,7 @@ export interface Inspection extends SpeakerStates {
   /** The objects of frr-k8s. They are read only while a speaker reports that another program has its BGP session. */
   readonly frrConfigurations: Reading<readonly FrrConfiguration[]>
   readonly markingRole: Reading<{ readonly exists: boolean }>
-  /** The nodes with a lost speaker that Kubernetes still takes for ready, but that did not answer a connection. */
+  /** The nodes with a lost speaker that Kubernetes still takes for ready, but that neither accepted nor refused a connection. */
   readonly lifeless: ReadonlySet<string>
   readonly backends: Reading<Backends>
 }

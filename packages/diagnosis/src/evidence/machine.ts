@@ -53,10 +53,10 @@ export interface Machine {
   readonly selections: readonly Selection[]
   readonly usesBgp: boolean
   readonly gossipPorts: readonly GossipPort[]
-  /** These addresses are on no LAN of this machine, so it has not asked for them by ARP. */
+  /** The IPs that were not asked for by ARP, because this machine is no node and is not known to be in their subnet. */
   readonly far: readonly Ip[]
   readonly arp: Reading<readonly ArpAnswer[]>
-  /** The results of the pings, one for each IP family. */
+  /** The results of the pings by IP family, or why they could not be sent. */
   readonly byRoute: readonly Reading<RoutedAnswers>[]
   /** How many IPs were too many to ping. It is zero or negative if all were pinged. */
   readonly unaskedByRoute: number

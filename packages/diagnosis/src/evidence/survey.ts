@@ -120,8 +120,8 @@ export function hasOtherAnnouncer({ facts, unread, client, installation }: Clust
 }
 
 /**
- * Whether only BGP announces from the node, because no L2Advertisement selects it. Without `node`, this asks about the whole
- * cluster. It is false while there is no advertisement of either kind.
+ * Whether no L2Advertisement selects the node, so that at most BGP announces from it. Without a known `node`, this asks about the
+ * whole cluster. It is false while the configuration is invalid, or has no advertisement of either kind.
  */
 export function isOnlyRouted({ connection: { facts }, allocation: { config } }: ClusterSurvey, node = ''): boolean {
   if (config === undefined || config.l2Advertisements.length + (facts.config.bgp?.advertisements.length ?? 0) === 0) return false

@@ -28,9 +28,9 @@ import type { Target } from './target.ts'
 export interface ExplainOptions {
   /** Evidence that the caller has already, as the web page does. Without it, the evidence is gathered here. */
   readonly known?: Evidence
-  /** Whether to open test connections. */
+  /** Whether to open test connections to the Service. */
   readonly connect?: boolean
-  /** Only this address and port are tried. */
+  /** Limits the test to this port, and to this IP if the Service has it. */
   readonly target?: Target | undefined
 }
 

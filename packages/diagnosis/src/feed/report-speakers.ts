@@ -117,7 +117,8 @@ function isFirstPlacement({ service, at, because }: AddressMove, { facts }: Clus
 const CAUSED_BY_NODE: ReadonlySet<string> = new Set(['MemberLost', 'MemberLeft', 'HolderUnhealthy'])
 
 /**
- * Whether the move is a side effect of a Service's deletion. If the owner learns of it first, another node takes the IP briefly.
+ * Whether the move may be a side effect of a deletion: its Service is gone now, and its reason is not in CAUSED_BY_NODE. If the
+ * owner learns of a deletion first, another node takes the IP briefly.
  */
 function isDeletion({ service, because }: AddressMove, { facts, unread }: ClusterConnection): boolean {
   return !unread.has('Service') && !facts.services.has(service) && !CAUSED_BY_NODE.has(because)

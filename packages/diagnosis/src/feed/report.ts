@@ -1,4 +1,6 @@
-/** The types of the merged report of all speakers. Times are RFC 3339, by the clock of this machine. */
+/**
+ * The types of the merged report of all speakers. Times are RFC 3339. Those from a speaker's stream are corrected for clock skew.
+ */
 import type { AddressMove, LinkState, NodeHealth, NodeLosses } from '@clarion/core'
 import type { SilentSpeaker } from '../cluster/speaker-answers.ts'
 import type { OwnerReport } from '../reports/owners.ts'
@@ -7,7 +9,7 @@ import type { PeerSession } from '../reports/peers.ts'
 export interface SpeakersReport {
   /** The rows of `clarion owners`. ServiceL2Status objects speak for the nodes whose speakers cannot be asked. */
   readonly owners: readonly OwnerReport[]
-  /** Addresses for which several nodes answer without knowing of each other, for longer than a change of owner takes. */
+  /** Addresses for which several nodes report that they answer, without knowing of each other. */
   readonly disagreements: readonly { readonly address: string; readonly nodes: readonly string[] }[]
   /** The nodes that have a speaker, by name. */
   readonly nodes: readonly NodeReport[]
@@ -33,12 +35,12 @@ export interface SpeakersReport {
 
 export interface NodeReport {
   readonly name: string
-  /** Set if most other speakers miss this node, unless its speaker just restarts. `since` is null if the time is unknown. */
+  /** Set if the node counts as lost, which needs most other speakers to miss it. `since` is null if the time is unknown. */
   readonly lost: { readonly since: string | null } | null
   /** The other nodes that answer with this node's MAC while its speaker restarts. */
   readonly standIns: readonly string[]
   readonly heardAt: string | null
-  /** The health check that the node fails, according to its speaker. It is undefined for a healthy node. */
+  /** The failed health check, or the wait after a boot, that the node's speaker reports. */
   readonly health?: NodeHealth | undefined
   /** The speaker's version. While the speaker is not heard, it is null, and `links` and `missing` are empty. */
   readonly version: string | null

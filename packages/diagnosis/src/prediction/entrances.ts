@@ -28,7 +28,7 @@ export interface Entrance {
   readonly protocol: 'layer2' | 'bgp'
   /** The nodes that may get traffic. */
   readonly eligible: readonly string[]
-  /** The nodes that get traffic now. */
+  /** The nodes that get traffic now, as reported or computed. */
   readonly used: readonly string[]
   /** The router has no host route, so nodes without a pod can draw the traffic too. The policy Local would drop it there. */
   readonly isAggregated?: boolean

@@ -31,9 +31,7 @@ export interface Outage {
 
 export interface NodeFailure extends Outage {
   readonly service: string
-  /**
-   * The node whose death is predicted. It is null if the user named none, and the Service is unannounced or cannot be predicted.
-   */
+  /** The node whose death is predicted. It can be null if the user named none, as for a Service that is not announced. */
   readonly node: string | null
 }
 

@@ -46,9 +46,9 @@ export interface Endpoint extends Pick<z.output<typeof endpoint>, 'nodeName' | '
 }
 
 export interface Backends {
-  /** The ready endpoints of each Service. One with two address families has those of the first. */
+  /** The ready endpoints of each Service. With dual stack, `fetchBackends` takes one family, and `assumeBackends` both. */
   readonly ready: ReadonlyMap<ServiceKey, readonly Endpoint[]>
-  /** The slices of Services of every type, by namespace. */
+  /** The slices of Services of every type, by namespace. `assumeBackends` leaves this and the following fields empty. */
   readonly slices: ReadonlyMap<string, readonly BackendSlice[]>
   /** The Services with publishNotReadyAddresses. */
   readonly neverUnready: ReadonlySet<ServiceKey>

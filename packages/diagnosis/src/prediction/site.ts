@@ -24,7 +24,7 @@ export interface Site {
   /** The running speakers by node. Those on NotReady nodes are left out, unless `describeSite` got them as `revived`. */
   readonly speakers: ReadonlyMap<string, InstalledProgram>
   readonly controllers: readonly InstalledProgram[]
-  /** The nodes that run an API server, and those that run etcd. Both are empty if the control plane runs elsewhere. */
+  /** The nodes that run an API server, and those that run etcd, as far as their role labels show. */
   readonly controlPlanes: readonly string[]
   readonly etcdMembers: readonly string[]
   /** A cache of the pods that the controller would mark NotReady, by namespace and dead node. marking.ts fills it. */

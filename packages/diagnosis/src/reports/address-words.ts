@@ -79,7 +79,7 @@ export function describeRow({ state, pool, reservation, for: whom, until, closed
 
 const describeSelector = (what: string, { text }: Selector): string => (text === '' ? `all ${what}` : `${what} with ${text}`)
 
-/** Describes the namespaces and Services that may use the pool. The list is empty if all may. */
+/** Describes the namespaces and selectors in the pool's spec.serviceAllocation. The list is empty if it has none. */
 export function describePoolUsers({ allocation }: PoolView): readonly string[] {
   if (allocation === undefined) return []
   const namespaces = [

@@ -29,11 +29,11 @@ export interface Explanation {
   readonly announcement: AnnouncementPart
   /** The announcement by BGP. It is left out if no BGPAdvertisement is known to cover the Service. */
   readonly bgp?: BgpPart | undefined
-  /** The node whose death would be worst. It is left out for a folder, and for a Service that is not announced. */
+  /** The outage if the Service's worst node dies. It is left out where nothing is predicted, as for a folder. */
   readonly nodeFailure?: NodeFailure | undefined
   /** The result of the test connections, with --connect. */
   readonly connection?: Attempt | undefined
-  /** Other facts for the reader: faults of the configuration, unreadable objects. */
+  /** Other facts for the reader, such as faults of the configuration and unreadable objects. */
   readonly notes: readonly string[]
 }
 
@@ -63,7 +63,7 @@ export interface DecisionPart {
   readonly lost: Reason | null
   /** Why a PreferDualStack Service has one address only. */
   readonly additional: Reason | null
-  /** Whether each pool could serve the Service, in the order in which they are tried. It is empty for Kept and NotOurs. */
+  /** Whether each pool could serve the Service. It is empty if the pools were not evaluated, as for Kept and NotOurs. */
   readonly pools: readonly {
     readonly pool: string
     readonly says: string
@@ -74,8 +74,8 @@ export interface DecisionPart {
 
 export interface AnnouncementPart {
   /**
-   * The source of `owners`: the speakers' replies, or else their ServiceL2Status objects, or else an election that was computed
-   * from the cluster's objects. It is `unknown` if none of these was possible.
+   * The main source of `owners`: the speakers' replies, a stored status (ServiceL2Status objects or the Service's condition), or
+   * an election that was computed from the cluster's objects. Otherwise it is `unknown`.
    */
   readonly from: 'speakers' | 'computed' | 'statuses' | 'unknown'
   readonly at: string
@@ -83,7 +83,7 @@ export interface AnnouncementPart {
   readonly advertisements: readonly string[]
   readonly candidates: readonly CandidatePart[]
   readonly owners: readonly OwnerPart[]
-  /** Speakers that could not be reached, or that disagree. */
+  /** Remarks for the reader, such as speakers that could not be reached, or that disagree. */
   readonly notes: readonly string[]
 }
 
@@ -119,7 +119,7 @@ export interface BgpPart {
 
 export interface RoutePart {
   readonly node: string
-  /** The BGPPeer, or null if the node has no route for the Service. */
+  /** The BGPPeer, or null if no route of this node is known for the Service. */
   readonly peer: string | null
   /** The default gateways that the node dials for this peer. */
   readonly gateways?: readonly string[]

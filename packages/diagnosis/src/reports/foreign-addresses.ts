@@ -1,6 +1,6 @@
 /**
- * Recognises external IPs that cannot be from Clarion, such as those of nodes. The usual fix, to add them to a pool, would be
- * wrong.
+ * Recognises external IPs that another load balancer has probably written, such as those of nodes. The usual fix, to add them to
+ * a pool, would be wrong.
  */
 import type { NodeView, Refusal } from '@clarion/core'
 import { cidrContains, type Ip } from '@clarion/inet'

@@ -25,9 +25,9 @@ export interface OwnerReports {
   readonly cluster: string
   readonly at: string
   readonly owners: readonly OwnerReport[]
-  /** Neither speakers nor their statuses were found, so an address without a node may have one. */
+  /** No speaker answered, and `cannotSeeOwners` holds, so an address without a node may have one. */
   readonly isBlind: boolean
-  /** Speakers that could not be reached, problems that speakers report, and objects that cannot be read. */
+  /** Remarks for the reader, such as speakers that could not be reached, and objects that cannot be read. */
   readonly notes: readonly string[]
 }
 
@@ -44,8 +44,8 @@ export interface OwnerReport {
   /** The node whose speaker restarts. Meanwhile `node` answers with that node's MAC, so that traffic stays there. */
   readonly standsInFor: string | null
   /**
-   * The source of the row: the speaker's reply, or its ServiceL2Status. An IP without an owner has `bgp` if it is sent to
-   * routers, and otherwise `nobody`.
+   * The source of the row: a speaker's reply, or a ServiceL2Status. An IP without an owner has `bgp` if it is sent to routers and
+   * no status reports a fault in layer 2, and otherwise `nobody`.
    */
   readonly from: 'speaker' | 'status' | 'bgp' | 'nobody'
 }

@@ -68,7 +68,7 @@ function checkLabels(value: Plain, ...path: readonly string[]): Violations {
 }
 
 const portNumber = (min: 0 | 1) => z.int().min(min).max(65_535)
-/** A port's name: empty, or up to 15 lower-case letters, digits and inner hyphens, with at least one letter. */
+/** A named targetPort: empty, or up to 15 lower-case letters, digits and single inner hyphens, with at least one letter. */
 const portName = z
   .string()
   .regex(/^$|^(?=.{1,15}$)(?=.*[a-z])[a-z0-9]+(-[a-z0-9]+)*$/, 'is no port name: write numbers without quotes')

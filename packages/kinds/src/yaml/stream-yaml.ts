@@ -1,6 +1,6 @@
 /**
- * Reads YAML piece by piece. A syntax tree takes a hundred times the memory of its text, so only the tree of one object exists at a time:
- * of one document, or of one entry of `items`, as in the Lists that kubectl prints.
+ * Reads YAML piece by piece, because a syntax tree takes a hundred times the memory of its text. A piece is one document or,
+ * where possible, one entry of `items`, as in the Lists that kubectl prints.
  */
 import { Composer, CST, type Document, Lexer, type LineCounter, type ParsedNode, Parser } from 'yaml'
 

@@ -44,7 +44,7 @@ export interface ApiRequest {
   readonly priority?: Priority | undefined
   /** Receives the Warning headers of a successful response, joined by commas. */
   readonly warned?: ((header: string) => void) | undefined
-  /** Gets the length of the answer's text. */
+  /** Receives the length of a successful response's text. */
   readonly onLength?: ((characters: number) => void) | undefined
 }
 

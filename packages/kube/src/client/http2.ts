@@ -1,5 +1,5 @@
 /**
- * An HTTP/2 connection, which a program's watches and requests share. While a request is open, pings show whether the server
+ * An HTTP/2 connection, which watches and requests share. While a request is open, optional pings show whether the server
  * lives (RFC 9113 §6.7). An unanswered ping first becomes "late", so that the transport can try another connection, and after
  * five seconds the server counts as "silent".
  */

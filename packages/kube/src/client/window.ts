@@ -1,6 +1,6 @@
 /**
  * A congestion window for concurrent writes, like TCP's (RFC 5681). It starts at its maximum, halves when the API server pushes
- * back with a 429 or 503, and grows by one after each successful round.
+ * back with a 429 or 503, and grows by one after each successful round in which it was full.
  *
  * A smaller maximum would delay other clients less, but cost the server more: on two shared cores, a write costs it a fifth more
  * with four in flight than with sixteen (docs/design/speed-and-memory.md).

@@ -1,6 +1,7 @@
 /**
  * A read-only watch cache for commands. It copes with limited RBAC: a kind that may be listed but not watched is polled. A kind
  * whose requests fail, or bring no data for too long, is reported as "unread", and its last objects stay in the cache.
+ * An optional kind that is absent counts as empty instead.
  */
 
 import type { Change, FollowedFacts, Unread } from '@clarion/cluster'

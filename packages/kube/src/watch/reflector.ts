@@ -1,7 +1,7 @@
 /**
  * Lists and watches one collection, like client-go's Reflector. It also notices when the server's resourceVersions go back
- * ("rewound"), as after a restore of etcd. During an outage each watch backs off, and the first response to any request of the
- * client ends all these waits within a second.
+ * ("rewound"), as after a restore of etcd. During an outage each watch backs off. The client's `returned` signal, if it has one,
+ * cuts that wait short, unless the server has sent a Retry-After.
  *
  * Parsing and checking the lists of Services and claims, with their garbage collection, takes two thirds of a restarted
  * controller's start. Neither smaller pages nor a larger young generation shorten that measurably.

@@ -1,4 +1,4 @@
-/** Removes Clarion's traces from a cluster that stops using it. The Services keep their IPs. */
+/** The removals of `clarion leave`, for a cluster that stops using Clarion. The Services keep their IPs. */
 import type { ClusterFacts } from '@clarion/cluster'
 import { DONE } from '@clarion/cluster'
 import type { Outcome } from '@clarion/core'

@@ -1,4 +1,4 @@
-/** Creates everything that a program needs to write to the API server: its event recorder, status writers and retry queues. */
+/** Creates what a program needs to perform effects at the API server: its event recorder, status writers and retry queues. */
 import { createHash } from 'node:crypto'
 import { Refusals, Serial } from '@clarion/cluster'
 import { type Kind, pathOf } from '@clarion/kinds'

@@ -46,7 +46,10 @@ export class Repairs {
     this.#clock = clock
   }
 
-  /** Returns true if the repair must wait. It then also reports the fight, and schedules `again`. */
+  /**
+   * Returns true if the repair must not be written now. It then reports the fight once, and schedules `again`. A repair without
+   * `again` is given up.
+   */
   holdsBack(repair: Repair): boolean {
     const { object, again, report } = repair
     const history = this.#findEarlier(repair)

@@ -17,7 +17,7 @@ export interface ClusterOptions {
   readonly nodes: readonly ClusterNode[]
   /** The pool's addresses: CIDRs or ranges. */
   readonly addresses: readonly string[]
-  /** The gossip secret's text: 16 random bytes as base64. */
+  /** The gossip secret, which can be any text. */
   readonly secret: string
   /** shop/web gets an address of each family. */
   readonly isDualStack?: boolean

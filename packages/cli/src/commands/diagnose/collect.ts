@@ -1,4 +1,4 @@
-/** Collects everything that helps to understand an installation from outside, as far as it may be read, and removes the secrets. */
+/** Collects an installation's objects, logs and speaker states, as far as they may be read, and redacts them (redact.ts). */
 
 import { findRole, type Settings } from '@clarion/diagnosis'
 import { at, BGP_KINDS, isPlainObject, type Kind, type PlainObject, pathOf, textAt } from '@clarion/kinds'

@@ -1,4 +1,4 @@
-/** `clarion doctor` runs the checks that are possible from this machine. `-o wide` also lists those that it skips. */
+/** `clarion doctor` runs the checks that are possible from this machine. `-o wide` prints all findings. */
 
 import {
   type ClusterConnection,

@@ -1,6 +1,6 @@
 /**
- * `clarion leave` removes what Clarion has written to the cluster, before a change to another load balancer. Services keep their
- * IPs.
+ * `clarion leave` removes Clarion's data, such as AddressClaims and the conditions of Services, before a change to another load
+ * balancer. Services keep their IPs.
  */
 import { type ClaimView, leaseName, OUR_CONDITIONS, type Outcome, type ServiceView } from '@clarion/core'
 import { type ClusterConnection, mapInBatches } from '@clarion/diagnosis'

@@ -1,4 +1,4 @@
-/** Simulates `kubectl apply`: objects from the manifests (`folder`) replace those of the cluster, and all others stay. */
+/** Simulates `kubectl apply`: objects from the manifests (`folder`) replace those of the cluster. Others stay, unless pruned. */
 
 import type { ClusterFacts } from '@clarion/cluster'
 import type { ConfigObjects, EndpointView, ReservationView, ServiceKey, ServiceView } from '@clarion/core'

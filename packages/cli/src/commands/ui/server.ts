@@ -1,4 +1,6 @@
-/** The HTTP server of the web UI. Other local users and other web pages can reach its port, and must learn nothing from it. */
+/**
+ * The HTTP server of the web UI. Other local users and web pages can reach its port, and must learn nothing about the cluster.
+ */
 import { createHash, randomBytes, timingSafeEqual } from 'node:crypto'
 import { once } from 'node:events'
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http'

@@ -1,5 +1,5 @@
 /**
- * Finds the Services that clients cannot reach, each with its reason. `evidence.services` groups them by state: `waiting` ones
+ * Finds the faults of Services, each with its reason. `evidence.services` groups the Services by state: `waiting` ones
  * have no IP, and `idle` ones no ready pod. `allocation` has the result of the controller's rules. If it `isBlind`, a kind that
  * these rules need could not be listed, so the result is unreliable.
  */

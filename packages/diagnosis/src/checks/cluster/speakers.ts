@@ -1,4 +1,4 @@
-/** Finds the faults of single speakers. Pods and Nodes show most of them, so they are also found if no speaker can be asked. */
+/** Finds the faults of single speakers. Those that Pods and Nodes show are also found if no speaker can be asked. */
 import { type SpeakerPodView, standingRemedy } from '@clarion/core'
 import { GOSSIP_PORT } from '../../cluster/gossip-ports.ts'
 import { isUnread } from '../../cluster/reading.ts'

@@ -1,4 +1,4 @@
-/** Checks whether this machine reaches the gossip port of each speaker. */
+/** Evaluates this machine's probes of the speakers' gossip ports (evidence/machine.ts). */
 
 import { GOSSIP_PORT, gossipPorts } from '../../cluster/gossip-ports.ts'
 import { type Machine, ON_A_NODE } from '../../evidence/machine.ts'

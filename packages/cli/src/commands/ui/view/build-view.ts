@@ -1,4 +1,6 @@
-/** Builds the data of the UI's main page from the cluster's state. Its size does not grow with the number of Services. */
+/**
+ * Builds the data of the UI's main page from the cluster's state. Long lists are cut, so that it stays small with many Services.
+ */
 
 import {
   describeCause,

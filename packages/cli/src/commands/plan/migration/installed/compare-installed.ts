@@ -1,5 +1,5 @@
 /**
- * Compares the installed MetalLB (`live`) with Clarion's manifest (`base`), without special cases for installers. For example,
+ * Compares the installed MetalLB (`live`) with Clarion's manifest (`base`), whichever tool has installed it. For example,
  * kubespray gives the speakers a node selector that the base lacks. The resulting difference says that speakers would run on
  * other nodes, and carries a patch that keeps the selector. ../steps and files.ts turn differences into commands and a
  * kustomization.

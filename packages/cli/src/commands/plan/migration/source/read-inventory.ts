@@ -1,6 +1,6 @@
 /**
- * Reads the objects that a migration could add or delete, and finds the tool that manages them. It requests only their metadata,
- * so the only Secrets whose content it sees are Helm's records of the release.
+ * Reads the metadata of the objects that a migration could add or delete, and finds the tool that manages them. The only Secrets
+ * that it requests in full are Helm's records of the release.
  */
 import { FRR_K8S_API } from '@clarion/diagnosis'
 import { at, withQuery } from '@clarion/kinds'
