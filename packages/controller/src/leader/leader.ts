@@ -44,7 +44,8 @@ export interface Leader {
   onChange(listener: (leads: boolean) => void): () => void
   /**
    * Sets the listener for a restore of etcd. The Lease is renewed every few seconds, so a snapshot has an older version of it than the
-   * one last seen. A leader reads that version before it can renew, so the listener is called before the leadership returns.
+   * one last seen. The listener is called when this controller reads that version, which a leader does before it renews. It is not
+   * called if another controller has written the restored Lease first (docs/design/rare-limits.md#holds-and-restores).
    */
   readonly onRestored: (listener: () => void) => void
   /** Returns why no write may be sent now, or undefined if this controller leads. Writes that need the Lease check it last. */
