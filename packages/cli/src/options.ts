@@ -94,7 +94,10 @@ export function addClusterOptions(command: Command): Command {
  */
 export const acceptServiceNamespace = (command: Command): Command => command.setOptionValue('acceptsServiceNamespace', true)
 
-/** Turns `-n shop pools` into `pools -n shop`. kubectl's users expect both to work, but commander accepts only the second. */
+/**
+ * Turns `-n shop pools` into `pools -n shop`. kubectl's users expect both to work, but commander accepts a subcommand's options
+ * only after its name.
+ */
 export function moveOptionsBehindCommand(argv: readonly string[]): readonly string[] {
   const { options } = addCommonOptions(new Command())
   let commandIndex = 0

@@ -72,7 +72,7 @@ export class Refusals {
   readonly #writes = new Map<string, RefusedWrite>()
   readonly #groups = new Map<string, Group>()
   readonly #countsByCause = new Map<string, number>()
-  /** The objects whose turn is running, each with the function that cancels its deadline. */
+  /** The objects whose write is being retried now, each with the function that cancels the retry's timeout. */
   readonly #runningTurns = new Map<string, () => void>()
   #endedCount = 0
   /** How many retries may start without waiting for the timer. It rises when a write leaves the queue. */

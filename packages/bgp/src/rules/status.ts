@@ -8,7 +8,7 @@ export type SessionState = 'Idle' | 'Connect' | 'Active' | 'OpenSent' | 'OpenCon
 export type DownReason =
   | 'Connecting' // The first attempt has not ended yet.
   | 'SessionHeldByAnother' // Another daemon of this node has a session with the peer, or had one in the last 120 s.
-  | 'InterfaceMissing' // The interface or the VRF does not exist, or is down.
+  | 'InterfaceMissing' // The interface or VRF is missing or down, or an unnumbered peer's interface has no usable address.
   | 'NoRouterHeard' // No router advertisement came on the interface of an unnumbered peer.
   | 'SourceAddressMissing'
   | 'PasswordUnusable' // It has more than 80 bytes, or the kernel lacks TCP MD5.

@@ -78,11 +78,14 @@ async function followApiServer(options: ClusterOptions, onChange: OnChange): Pro
     const watchOptions = { client, kinds, namespace, speakerSelector, backsUpServices: backsUpServices(installation) }
     const watch = await followApi(watchOptions, onChange)
     resources.push(watch)
+    // When the API server answers a poll of the Lease after an outage or a long pause, the watches may be half-open, so list
+    // again.
     leader.onReturn = watch.relist
     return {
       ...watch,
       ...reachByForward({ client, namespace, port, pods: () => watch.facts.speakers.values() }),
       name: 'the cluster',
+      // Without a kubeconfig context, use the server's host. `dialling('')` returns its URL, and does not connect to it.
       place: client.context ?? new URL((await client.dialling('')).url).host,
       namespace,
       settings,

@@ -176,7 +176,7 @@ type Container = z.output<typeof container>
 
 const hasVariable = ({ env }: Container, prefix: string): boolean => env.some(({ name }) => name.startsWith(prefix))
 
-/** Whether the container runs MetalLB or Clarion. */
+/** Guesses from its environment variables and image name whether the container runs MetalLB or Clarion. */
 export const isProgram = (container: Container): boolean =>
   hasVariable(container, 'METALLB_') || /metallb|clarion/.test(container.image)
 

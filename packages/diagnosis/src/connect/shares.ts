@@ -1,6 +1,7 @@
 /**
- * Connects to one port several times, and counts the share that works. The service proxy picks a pod at random for each
- * connection, so a single one says little about a Service with pods on several nodes.
+ * Connects to one port several times, and counts the share that works. A single connection reaches only one pod, so it says
+ * little about a Service with pods on several nodes. The number of connections assumes that the service proxy picks pods at
+ * random. IPVS uses round robin by default, and with session affinity all connections reach the same pod.
  */
 import { setTimeout as delay } from 'node:timers/promises'
 import type { ExchangeResult } from './exchange.ts'

@@ -35,7 +35,8 @@ export function reportSpeakers(
   const linkOwners = findLinkOwners([...heard.values()], missed)
   const standIns = Map.groupBy([...linkOwners.values()].flat(), ({ standsInFor }) => standsInFor)
   const heardAt = new Map(followed.map((speaker) => [speaker.testimony?.speaker.node ?? speaker.from, speaker.heardAt]))
-  // The failed health checks by node. A speaker's stream wins over the report that it has written to the cluster.
+  // The failed health checks by node. A speaker's stream wins over the report that it has written to the cluster, but a written
+  // wait after a boot stays if the stream reports no health.
   const health = believedHealth(
     connection.facts,
     Array.from(heard.values(), ({ speaker }) => speaker),

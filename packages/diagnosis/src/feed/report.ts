@@ -35,7 +35,10 @@ export interface SpeakersReport {
 
 export interface NodeReport {
   readonly name: string
-  /** Set if the node counts as lost, which needs most other speakers to miss it. `since` is null if the time is unknown. */
+  /**
+   * Set if the node counts as lost. Most of the other speakers that report and have a carrier must miss it. `since` is null if
+   * the time is unknown.
+   */
   readonly lost: { readonly since: string | null } | null
   /** The other nodes that answer with this node's MAC while its speaker restarts. */
   readonly standIns: readonly string[]

@@ -221,8 +221,8 @@ export function newMember(beat: Heartbeat, mac: Mac): LinkMember {
 }
 
 /**
- * Yields a report without flags for each kernel that answers our own probes. In a heartbeat it follows the member's usual report, so
- * speakers before 0.6, which read only the first, ignore it.
+ * Yields a report without flags for each kernel that answers our own probes. Speakers before 0.6 ignore it, because it follows
+ * the member's usual report in a heartbeat, and lacks the flag `suspect`.
  */
 export function* reportKernels(members: Iterable<LinkMember>, now: number): Iterable<MemberReport> {
   for (const { node, linkIndex, kernel } of members)

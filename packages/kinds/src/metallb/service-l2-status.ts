@@ -30,7 +30,10 @@ export interface L2StatusView extends AnnouncingNode {
 
 /** The annotation that says why no node answers for an IP of the Service, or that another machine answers too. */
 const UNANSWERED = 'clarion.dev/unanswered'
-/** Speakers up to 0.3 report a Service that no node answers for in an object without a status. This annotation has their node. */
+/**
+ * Speakers of 0.2 and 0.3 report a Service that no node answers for in an object without a status. This annotation has their
+ * node.
+ */
 const REPORTED_BY = 'clarion.dev/reported-by'
 /** The annotation that says why the Service's IPs moved to this node. */
 const LAST_MOVE = 'clarion.dev/last-move'

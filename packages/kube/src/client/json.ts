@@ -1,7 +1,7 @@
 import type { Plain } from '@clarion/kinds'
 import { type ApiFailure, noAnswer } from './failure.ts'
 
-// ES2026 (JSON.parse source text access); Node has it since 21, TypeScript's library not yet.
+// JSON.parse source text access, which Node has since 21. TypeScript has it in es2026.json, which our tsconfig's "lib" omits.
 declare global {
   interface JSON {
     rawJSON(text: string): object

@@ -27,7 +27,10 @@ export class Health {
     if (this.#stale.delete(kind)) this.#onChange(undefined, kind)
   }
 
-  /** Records that a relist has found all objects of the kind gone. Undefined means that it has objects again. */
+  /**
+   * Records that a relist has found all objects of the kind gone. Undefined means that it has objects again. `rewound` means that
+   * the server's resourceVersion went back, as after a restore of etcd, or that an optional kind has become absent.
+   */
   emptied(kind: string, lost: Pick<EmptiedKind, 'lost' | 'rewound'> | undefined): void {
     const entry = lost === undefined ? undefined : { kind, ...lost, since: this.#wallNow() }
     if (isDeepStrictEqual(entry, this.#emptied.get(kind))) return

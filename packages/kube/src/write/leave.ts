@@ -35,7 +35,7 @@ export function leftBehind(
   }
 }
 
-/** Removes our conditions and annotations from a Service. Its addresses and the fields of others stay. */
+/** Removes our conditions and the annotations RELEASED_AT and BACKUP from a Service. Its addresses and other annotations stay. */
 export async function cleanService(client: Pick<ApiClient, 'request'>, { key, uid }: ServiceView): Promise<Outcome> {
   const metadata = { uid, annotations: { [RELEASED_AT]: null, [BACKUP]: null } }
   const body = { metadata, status: { conditions: OUR_CONDITIONS.map((type) => ({ type, $patch: 'delete' })) } }

@@ -56,12 +56,17 @@ export interface DemoStage {
   startSpeaker(node: LanMachine): Promise<ProgramLog>
   /** Records ARP claims of these addresses, and sends requests for them all the time. */
   watch(addresses: readonly string[]): Promise<StageWatch>
+  /**
+   * Times the replies to `count` ARP requests each for `vip`, which a speaker answers, and for `kernel`, a node's own IP, which
+   * Linux answers. The simulation asks only for `vip`.
+   */
   compareAnswerTimes(
     vip: string,
     kernel: string,
     count: number,
   ): Promise<{ readonly vip: AnswerTimes; readonly kernel: AnswerTimes }>
   get(url: string): Promise<HttpAnswer>
+  /** Starts to send `rate` packets a second from the client to a UDP echo at the address, to measure their loss. */
   meter(address: string, port: number, rate: number): Promise<StageMeter>
   pullCable(node: LanMachine): void
   plugCable(node: LanMachine): void

@@ -113,8 +113,9 @@ interface Planned {
 }
 
 /**
- * Creates the missing objects, and plans the moves. It reuses the plan of `preview` if the same objects were created, or if the
- * operator has interrupted their creation.
+ * Creates the missing objects, and plans which Services move back to their saved IPs. `preview` is the result of an earlier call
+ * that only pretended to create them. Its plan is reused if the same objects were really created, or if the user has interrupted
+ * the command.
  */
 async function createAndPlan(
   saved: readonly Saved[],

@@ -19,7 +19,7 @@ const LOGIN_TIMEOUT_MS = { unattended: 30_000, atTerminal: 300_000 }
 const BATCH_FILE_HINT = 'a .cmd or .bat file needs "command: cmd" in the kubeconfig, with /c and its name as the first args'
 
 export interface PreparedPlugin {
-  /** `exec` for client-node. */
+  /** The plugin's command and arguments, which client-node gets as the `exec` field of the kubeconfig's user. */
   readonly exec: object
   /** Starts the plugin; replaces client-node's `spawn`. */
   readonly start: (command: string, args: readonly string[]) => ChildProcess
@@ -58,8 +58,8 @@ export async function preparePlugin(
         stdio: [interactive ? 'inherit' : 'ignore', 'pipe', 'inherit'],
         ...(interactive ? {} : { signal: AbortSignal.timeout(timeoutMs) }),
       })
-      // client-node expects a stderr stream but would not show it. So the plugin writes to ours, and client-node gets an empty
-      // one.
+      // client-node expects a stderr stream, but uses it only for the error after a failure, which would hide prompts. So the
+      // plugin writes to our stderr, and client-node gets an empty stream.
       return Object.assign(child, { stderr: Readable.from([]) })
     },
     fault(error) {

@@ -30,6 +30,8 @@ export function adjustProxyAgent(agent: ProxyAgent, proxyUrl: string, server: UR
   }
   agent.options.host = server.hostname // CONNECT needs an IPv6 address in its brackets.
   httpProxyOptions.lookup = sharedLookup
+  // An HTTPS proxy's certificate may come from the cluster's CA, even if that is an intermediate one (a partial chain). `ca`
+  // replaces Node's default CAs, so they are listed too.
   if (proxyUrl.startsWith('https:') && tls.ca !== undefined)
     httpProxyOptions.secureContext ??= createSecureContext({ ca: [...getCACertificates(), tls.ca], allowPartialTrustChain: true })
   return agent
