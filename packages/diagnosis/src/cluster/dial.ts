@@ -46,7 +46,7 @@ export interface OwnAddress {
   readonly subnet: Cidr
 }
 
-/** Lists this machine's addresses, without loopback and link-local ones: even a machine without IPv6 routes has fe80::. */
+/** Lists this machine's addresses, without loopback and IPv6 link-local ones: even a machine without IPv6 routes has fe80::. */
 export function listOwnAddresses(): readonly OwnAddress[] {
   return Object.values(networkInterfaces()).flatMap((addresses = []) =>
     addresses.flatMap(({ address, cidr, internal }) => {

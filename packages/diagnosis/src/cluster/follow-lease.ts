@@ -56,7 +56,7 @@ export async function followLease(
       cancelTimer()
     },
   }
-  /** Sends a request, and records whether the API server has answered. */
+  /** Sends a request, and records whether the API server counts as reachable (see `whyAway`). */
   const request = async (apiRequest: ApiRequest) => {
     const answer = await client.request(apiRequest)
     // The watches may have died while this machine slept. Only the wall clock counts that time.

@@ -67,8 +67,9 @@ const template = z.object({ metadata: pod.shape.metadata.pick({ labels: true }),
 type Client = Pick<ApiClient, 'request'>
 
 /**
- * Finds the installation and its settings. The option -n can name Clarion's namespace, or that of some Services. So if `-n shop`
- * finds neither pods nor pools of Clarion, the search is repeated without -n, and `shop` becomes the `serviceNamespace`.
+ * Finds the installation and its settings. With `acceptsServiceNamespace`, -n can name Clarion's namespace, or that of some
+ * Services. If `-n shop` finds neither pods nor pools of Clarion, the search is repeated without -n. If that succeeds, `shop`
+ * becomes the `serviceNamespace`.
  */
 export async function locateInstallation(
   client: Client,

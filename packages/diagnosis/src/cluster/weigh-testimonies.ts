@@ -55,8 +55,8 @@ export const isHeardAfter = ({ heardAt }: Pick<Testimony, 'heardAt'>, time: stri
   heardAt >= Date.parse(time) + HANDOVER_MS
 
 /**
- * Returns the reports of the nodes that answer for each IP. A report is dropped if a living node took the IP later, and the
- * former owner has not been heard since.
+ * Returns the reports of the nodes that answer for each IP on the clients' LAN. A report is dropped if a living node took the IP
+ * later, and the former owner has not been heard since.
  */
 export function findLinkOwners(
   testimonies: readonly Testimony[],

@@ -103,7 +103,10 @@ function parseReply(answer: SpeakerReply['answer']) {
   return readServiceState(answer.body)
 }
 
-/** Finds the nodes outside the subnets of all the Service's IPs. They elect an owner on their own LAN, where no client asks. */
+/**
+ * Finds the nodes outside the subnets of all the Service's IPs, if a node inside one answers. They elect an owner on their own
+ * LAN, where no client asks.
+ */
 function findInOtherSubnets(states: readonly ServiceState[]): ReadonlySet<string> {
   const answering = states.flatMap(({ node, addresses }) =>
     addresses.filter((addressState) => addressState.owner === node && addressState.answered !== false),

@@ -42,7 +42,7 @@ export const serviceStatus = z.object({
 
 const managedField = z.object({ manager: z.string().optional(), subresource: z.string().optional(), time: z.string().optional() })
 
-/** core/v1 Service: the fields that decide about its address. */
+/** core/v1 Service: the fields for assigning, announcing and diagnosing its addresses. */
 export const serviceSchema = z.object({
   metadata: namespacedMeta.extend({
     name: dnsLabel,

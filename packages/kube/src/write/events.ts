@@ -32,7 +32,7 @@ interface EventEntry {
   /** A serial number that goes into the Event's name, so that an event that was forgotten and recurs gets a new object. */
   readonly number: number
   readonly event: AnyEvent
-  /** How often the event has occurred. */
+  /** How often the event has occurred. The count restarts if the API server has deleted the Event object. */
   count: number
   /** The count that the Event object has. It is 0 while there is no object. */
   written: number

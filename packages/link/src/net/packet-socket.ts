@@ -16,7 +16,8 @@ export interface ReceivedFrame {
 
 /**
  * By default, frames that have waited longer are dropped. Linux sends three ARP requests a second apart, and accepts an answer to
- * any of them, so a stalled speaker is in time for this long. Gossip moves its IPs after five seconds at the earliest.
+ * any of them, so a stalled speaker's answer still helps. With its default settings, gossip moves that speaker's IPs after five
+ * seconds at the earliest.
  */
 export const MAX_AGE_MS = 3_000
 
@@ -40,8 +41,8 @@ export interface PacketSocketOptions {
   /** Older frames are dropped, until `limitAge` changes the limit. The default is MAX_AGE_MS. */
   readonly maxAgeMs?: number | undefined
   /**
-   * This socket's frames, such as heartbeats, may change answers. While one waits, no socket of this thread answers from its
-   * cache.
+   * Whether this socket's frames can change which node must answer, as heartbeats do. While such a frame is unread, the addon
+   * sends no cached ARP or NDP answer on any socket of this thread.
    */
   readonly decides?: boolean
   /** Under load, frames wait up to this long, or until `receive`, which saves wake-ups. By default each is passed on at once. */

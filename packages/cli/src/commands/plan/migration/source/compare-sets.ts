@@ -9,7 +9,6 @@
  *
  * The code calls these rows `dropped`, `adopted` and `added`. The first two count only "vital" objects, which may hold data.
  * A dropped object is `obsolete` if only MetalLB needs it, and may be deleted. Otherwise it is `lost`, and needs protection.
- * `reused` objects exist today and are overwritten by the migration, whether or not they are in the source.
  *
  * For example, a release contains a pool, and Clarion's chart has none. The fix is to annotate the pool so that Helm keeps it.
  */
