@@ -2,6 +2,8 @@
 import assert from 'node:assert/strict'
 import { describe, type TestContext, test } from 'node:test'
 import { openLanCluster } from '@clarion/lab/cluster/lan-cluster'
+import { WEB } from '@clarion/lab/cluster/manifests'
+import { getHttp } from '@clarion/lab/instruments/instruments'
 import { eventually } from '@clarion/lab/machine/eventually'
 import { openLifetime } from '@clarion/lab/machine/lifetime'
 import { judge } from '@clarion/lab/machine/processes'
@@ -29,6 +31,11 @@ async function beginStandIn(t: TestContext, prepare = (_absent: Host) => {}) {
     return lan.nodes.find(({ mac }) => entry.includes(mac))?.name
   }
   await awaitLine(absent, 'announcing')
+  // n1 can take the address on its second link a second later. It would be new there, so n2 would take it as the better candidate.
+  await eventually('n1 to answer on both links', async () => {
+    const { body } = await getHttp(absent, `http://127.0.0.1:17472/explain?service=${WEB}`, lifetime)
+    return JSON.parse(body).interfaces.length === 2
+  })
   prepare(absent)
   faults.plugCable(standIn)
   await cluster.start(standIn)
