@@ -119,7 +119,8 @@ async function runFolder({
     entered: (path) => watches.enter(path),
     left: (path) => watches.leave(path),
   })
-  // A new folder has no BGPPeers from before an upgrade. The empty list records that (state/dormant-peers.ts).
+  // An empty list marks the folder as new. Without a list, the next start would take the folder for one from a release without
+  // BGP, and speakers would not dial its BGPPeers (state/dormant-peers.ts).
   if (writer === 'controller' && !hasControllerRun(root)) await writeDormantPeers([], store)
   const events = await openEvents(store)
   const writeDeps = {

@@ -69,7 +69,8 @@ export class Watches {
   enter(directory: string): void {
     try {
       const watcher = watch(join(this.#root, directory), (_, name) => {
-        // Hidden names are temporary files, except `..data`: a mounted ConfigMap changes it, and its whole directory with it.
+        // Hidden names are ignored as temporary files, except our `.clarion` and `..data`. A mounted ConfigMap changes `..data`,
+        // and its whole directory with it.
         if (name === null || name === '..data') this.#onChange(directory)
         else if (!name.startsWith('.') || name === '.clarion') this.#onChange(directory === '' ? name : `${directory}/${name}`)
       })

@@ -47,12 +47,14 @@ function connect(target: Target, listener: ConnectionEvents, ownSockets: Set<Soc
     setImmediate(() => socket.resume())
     return false
   }
+  // Without `manualStart`, Node would read from the descriptor before it is connected.
   const options = { fd: openTcp(target), manualStart: true, onread: { buffer, callback } }
   const socket = new Socket(options)
   if (target.device !== undefined && isLinkLocal(target.address)) connectInZone(socket, target.device)
   ownSockets.add(socket)
   socket.on('close', () => ownSockets.delete(socket))
   socket.on('error', (error) => events?.onError(errnoOf(error) ?? error.message))
+  // BGP has no half-closed state, so the peer's FIN is reported like a reset.
   socket.on('end', () => events?.onError('ECONNRESET'))
   socket.on('drain', () => events?.onDrain())
   socket.connect({ host: target.address, port: target.port }, () => {

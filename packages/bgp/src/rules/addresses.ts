@@ -92,7 +92,10 @@ function pointToPoint({ ip, prefixLength }: Link['addresses'][number]): readonly
   return [{ source: ip, address: ipFromInt(ipToInt(ip) ^ (prefixLength === 31 ? 1n : 3n), 'ipv4') }]
 }
 
-/** The addresses from which the node could reach the peer. The links of pods come and go without changing them. */
+/**
+ * Lists the addresses from which the node might reach the peer; a new one ends the session's backoff. Link-local addresses count
+ * only on the peer's own interface, because the link of each new pod has one.
+ */
 export function reachableFrom(config: PeerConfig, links: readonly Link[]): readonly Ip[] {
   const named = namedLink(config, links)
   const addressesOf = (link: Link) => link.addresses.map(({ ip }) => ip).filter((ip) => link === named || isRoutable(ip))

@@ -8,11 +8,11 @@ export type SessionState = 'Idle' | 'Connect' | 'Active' | 'OpenSent' | 'OpenCon
 export type DownReason =
   | 'Connecting' // The first attempt has not ended yet.
   | 'SessionHeldByAnother' // Another daemon of this node has a session with the peer, or had one in the last 120 s.
-  | 'InterfaceMissing' // The interface or VRF is missing or down, or an unnumbered peer's interface has no usable address.
+  | 'InterfaceMissing' // The interface or VRF is missing, or an unnumbered peer's interface is down or has no usable address.
   | 'NoRouterHeard' // No router advertisement came on the interface of an unnumbered peer.
   | 'SourceAddressMissing'
   | 'PasswordUnusable' // It has more than 80 bytes, or the kernel lacks TCP MD5.
-  | 'NoRoute' // The node has no route to the peer, or nobody answers ARP for it.
+  | 'NoRoute' // The node has no usable route to the peer, a policy forbids the connection, or nobody answers ARP for it.
   | 'NoAnswer' // The password is wrong, a filter drops the packets, or the peer is off.
   | 'ConnectionRefused'
   | 'ClosedBeforeOpen' // The router does not know this node as a neighbour, has shut it down, or pauses after an error.

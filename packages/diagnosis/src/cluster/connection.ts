@@ -63,11 +63,10 @@ export function findContextNamespace({ client, namespace }: ClusterConnection): 
   return (isInOwnPod ? undefined : client?.namespace) || 'default'
 }
 
-/** Further kinds that one command needs. */
 export interface KindsToRead {
   /** Kinds to list in addition to COMMON_KINDS. */
   readonly also?: readonly WatchedKind[]
-  /** Kinds that the server may not have. */
+  /** Those of REQUIRED_KINDS whose CRD may be missing. Otherwise a missing one refuses the command. */
   readonly mayMiss?: readonly WatchedKind[]
   /** The command itself decides what to do if it may not list a needed kind. */
   readonly mayBeForbidden?: boolean
@@ -87,6 +86,7 @@ export async function connectCluster(options: ClusterOptions, reading: KindsToRe
 export async function locateInFolder(path: string, options: ClusterOptions): Promise<Settings> {
   if (!mayNameServices(options)) return options
   const { facts } = await connectFolder(path, options)
+  // Objects outside the assumed namespace are refused, and their faults name the namespace that they are in.
   const [other] = facts.config.pools.length > 0 ? [] : facts.faults.flatMap(({ foundIn }) => foundIn ?? [])
   return other === undefined ? options : { ...options, namespace: other, serviceNamespace: scopeOf(options) }
 }

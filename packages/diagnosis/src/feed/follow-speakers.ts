@@ -55,9 +55,10 @@ export function followSpeakers(connection: ClusterConnection, options: FeedOptio
       if (followed.values().every(({ testimony, failure }) => (testimony ?? failure) !== undefined)) ready.resolve()
       onChange()
     },
-    onPing(since) {
-      // After a move, the former owner's report is ignored until it is heard again. So even a ping can then change the result.
-      if (since < changedAt + HANDOVER_MS + MIN_SKEW_MS) onChange()
+    onPing(heardBeforeAt) {
+      // After a move, the former owner's report is ignored until it is heard again. So even a ping can change the result, unless
+      // the speaker was already heard after the latest handover had ended, by either clock.
+      if (heardBeforeAt < changedAt + HANDOVER_MS + MIN_SKEW_MS) onChange()
     },
   }
 

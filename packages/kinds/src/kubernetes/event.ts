@@ -3,7 +3,8 @@ import type { PlainObject } from '../plain.ts'
 import { keyParts, toMetaTime } from '../plain.ts'
 import type { CoreV1Event, Written } from './core-types.ts'
 
-const MAX_MESSAGE_LENGTH = 1024 // the API server's limit
+/** Messages are cut to this many characters. The API server limits only Events with an `eventTime`, which ours lack. */
+const MAX_MESSAGE_LENGTH = 1024
 
 /** The reporting component of an Event. The names are MetalLB's, because dashboards and alerts match on them. */
 export type EventSource = 'metallb-controller' | 'metallb-speaker'

@@ -124,7 +124,7 @@ function findGossipPort({ command, args, env }: z.output<typeof container>): str
   return flag?.replace(/\$\((\w+)\)/, (_, name) => envValue(name) ?? '') ?? envValue('METALLB_ML_BIND_PORT')
 }
 
-/** Reads a Kubernetes quantity such as 100m, 0.5, 128Mi or 1e8. Other text gives NaN. */
+/** Reads a Kubernetes quantity such as 100m, 0.5, 128Mi or 1e8. Missing text gives 0, and an unknown suffix gives NaN. */
 export function parseQuantity(text = ''): number {
   const [, digits, prefix, binary] = /^([\d.]+)([mkKMGTPE])(i)?$/.exec(text) ?? []
   if (prefix === undefined) return Number(text)

@@ -14,8 +14,8 @@ export type YamlPiece =
 export const MAX_DEPTH = 64 // Kubernetes' own objects have at most about twenty levels
 export const TOO_DEEP = `nested more than ${MAX_DEPTH} levels deep`
 /**
- * Beyond this depth the whole text is given up, because the parser is recursive. Below it, only the too deeply nested object
- * fails.
+ * Beyond this depth the whole text is given up, because the parser is recursive. An object between MAX_DEPTH and this
+ * depth is refused alone.
  */
 const MAX_PARSER_DEPTH = 256
 /** The limit of one object, enough for about 50,000 lines. Keys, values, punctuation and spaces are tokens. */

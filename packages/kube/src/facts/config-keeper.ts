@@ -9,10 +9,13 @@ import { type ConfigObjects, type KeptConfig, type KeptKind, keepConfig, keepsOb
 import type { Clock } from '@clarion/program/clock'
 
 export interface ConfigKeeper {
-  /** The configuration that is in force. */
+  /** The objects that were read, and the deleted ones that still apply. */
   readonly inForce: KeptConfig
-  /** Sets the configuration from before this program's start. `kept` lists the kinds whose deletion is known to be accidental. */
-  begin(objects: ConfigObjects, kept?: readonly KeptKind[]): void
+  /**
+   * Sets the configuration from before this program's start, which the next `update` compares with the cluster's. `keptKinds` lists
+   * the kinds whose deletion is known to be accidental.
+   */
+  begin(objects: ConfigObjects, keptKinds?: readonly KeptKind[]): void
   /**
    * Re-evaluates if one of the changes matters, or if `changes` is left out. Returns whether the configuration in force has
    * changed.
@@ -23,16 +26,16 @@ export interface ConfigKeeper {
 
 /** `onDue` is called when a deadline of the kept configuration passes. The caller must then call `update`. */
 export function createConfigKeeper(cluster: Cluster, clock: Clock, onDue: () => void): ConfigKeeper {
-  let kept = NOTHING_KEPT
+  let inForce = NOTHING_KEPT
   let cancelTimer = () => {}
 
   const reevaluate = (): boolean => {
-    const before = kept
+    const before = inForce
     const stale = staleKinds(cluster)
     const missing = stale.filter(({ why }) => why === 'Missing')
     const { emptied = [], absent = [] } = cluster.health?.() ?? {}
     const now = clock.now()
-    kept = keepConfig(before, cluster.facts.config, {
+    inForce = keepConfig(before, cluster.facts.config, {
       // A kind is gone if the server lacks its CRD (`missing`, or `absent` for BGP), or a relist found all its objects gone
       // (`emptied`).
       gone: new Set([...missing, ...emptied].map(({ kind }) => kind).concat(absent)),
@@ -41,23 +44,26 @@ export function createConfigKeeper(cluster: Cluster, clock: Clock, onDue: () => 
       services: cluster.facts.services,
     })
     cancelTimer()
-    // At each of these times, a deletion that `keepConfig` has delayed may take effect.
-    const { openUntil = now, graceUntil = now, bgpDueAt = [] } = kept
+    // A delayed deletion may take effect at each of these times: that of all L2Advertisements (`openUntil`), of some of them
+    // (`graceUntil`), or of BGP objects.
+    const { openUntil = now, graceUntil = now, bgpDueAt = [] } = inForce
     const deadlines = [openUntil, graceUntil, ...bgpDueAt].filter((time) => time > now)
     if (deadlines.length > 0) cancelTimer = clock.after(Math.min(...deadlines) - now, onDue)
-    return !isSame(before, kept)
+    return !isSame(before, inForce)
   }
 
   return {
     get inForce() {
-      return kept
+      return inForce
     },
     begin(objects, keptKinds = []) {
-      kept = { objects, kept: keptKinds, openUntil: undefined, graceUntil: clock.now() } // Deletions before the start get no grace.
+      // Deletions before the start get no grace.
+      inForce = { objects, kept: keptKinds, openUntil: undefined, graceUntil: clock.now() }
     },
     update(changes) {
       // Services matter only while deleted objects are in force, because their IPs decide which of those are still needed.
-      const matters = ({ kind }: Change) => kind === 'config' || kind === 'health' || (kind === 'service' && keepsObjects(kept))
+      const matters = ({ kind }: Change) =>
+        kind === 'config' || kind === 'health' || (kind === 'service' && keepsObjects(inForce))
       if (changes !== undefined && !changes.some(matters)) return false
       return reevaluate()
     },
@@ -65,6 +71,7 @@ export function createConfigKeeper(cluster: Cluster, clock: Clock, onDue: () => 
   }
 }
 
+/** The pools are compared by identity, because `keepConfig` passes their list on, while it builds the other lists anew. */
 const isSame = (a: KeptConfig, b: KeptConfig): boolean =>
   a.kept.join() === b.kept.join() &&
   a.objects.pools === b.objects.pools &&

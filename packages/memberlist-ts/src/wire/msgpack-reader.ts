@@ -203,7 +203,7 @@ export class MsgpackReader {
     this.at += this.#available(length)
   }
 
-  /** Returns `length` if so many bytes are left. Otherwise it records a fault and returns 0. */
+  /** Returns `length` if so many bytes are left and there is no fault yet. Otherwise it returns 0, and records the first fault. */
   #available(length: number): number {
     if (this.fault !== undefined) return 0
     if (length <= this.bytes.length - this.at) return length

@@ -82,14 +82,15 @@ function convertGroup(group: ServiceGroup, objectsOfKind: ObjectsOfKind): readon
   )
   if (groupRanges.length === 0)
     return ipamRefusals.length > 0 ? ipamRefusals : [{ why: 'NoAddresses', message: 'it names no addresses' }]
-  const isDefault = name === DEFAULT_GROUP
+  const isDefaultGroup = name === DEFAULT_GROUP
   // A "bound" pool is restricted to the group's namespaces. The default group serves all, unless it enforces its list.
-  const isBound = namespaces.length > 0 && (enforceNamespaces === true || !isDefault)
+  const isBound = namespaces.length > 0 && (enforceNamespaces === true || !isDefaultGroup)
   const defaultNamespaces = isBound ? listDefaultNamespaces(group, objectsOfKind) : []
   const draft = {
     name,
     addresses: [...new Set(groupRanges.map(({ pool }) => pool))],
-    autoAssign: isDefault || (isBound && defaultNamespaces.length === namespaces.length),
+    // `autoAssign` applies to all of a pool's namespaces, so it is on only if each of them got this group without naming it.
+    autoAssign: isDefaultGroup || (isBound && defaultNamespaces.length === namespaces.length),
     interfaces: [],
     serviceAllocation: isBound ? { namespaces } : undefined,
   }

@@ -44,8 +44,8 @@ export function compareClusters(before: ClusterFacts | undefined, after: Cluster
   }
   const scene = { before: before ?? after, after, lbClass, now }
   const prediction = predict(scene, options.maxOrders)
-  // If there are no pools before or after, --namespace is probably wrong. No hold is reported then, because confirming it would
-  // release every address.
+  // If there are no pools before or after, --namespace is probably wrong. No release hold is reported then, because an operator
+  // who confirmed it would take every Service's IP away.
   const lacksPools = configResult.config.pools.length === 0 && (before ?? after).config.pools.length === 0
   const holdMessage = prediction.releaseHold === undefined || lacksPools ? null : releaseHoldMessage(prediction.releaseHold)
   const isStanding = holdMessage !== null && isStandingReleaseHold(prediction, scene)
