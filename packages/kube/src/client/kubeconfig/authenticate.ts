@@ -123,7 +123,7 @@ function toClientNodeUser(user: Partial<KubeconfigUser>, plugin: PreparedPlugin 
     name: 'user',
     ...dataOrFile('cert', user['client-certificate-data'], user['client-certificate']),
     ...dataOrFile('key', user['client-key-data'], user['client-key']),
-    token: tokenFile === undefined ? user.token : undefined,
+    token: tokenFile === undefined ? user.token : undefined, // As in kubectl, a tokenFile wins over a token.
     username: user.username,
     password: user.password ?? '',
     impersonateUser: user.as,
