@@ -50,9 +50,9 @@ export async function testCluster(
 
 const document = (text: string): string => `---\n${text}`
 
-export const poolYaml = (name: string, addresses: string, more = ''): string =>
+export const poolYaml = (name: string, range: string, more = ''): string =>
   document(`{apiVersion: metallb.io/v1beta1, kind: IPAddressPool, metadata: {name: ${name}, namespace: metallb-system},
-  spec: {addresses: ['${addresses}']${more}}}\n`)
+  spec: {addresses: ['${range}']${more}}}\n`)
 
 export const advertisementYaml = (name: string, spec = ''): string =>
   document(
