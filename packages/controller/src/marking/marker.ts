@@ -30,7 +30,10 @@ const TRIES_AT_MS = [0, 250, 500]
 const ROUND_MS = 750
 const CALM_ANSWER_WITHIN_MS = 1_000
 const BETWEEN_ROUNDS_MS = 500
-/** After one speaker's report of a lost node, the marker waits up to this long for a second one before it gives any verdict. */
+/**
+ * After one speaker's report of a lost node, the marker waits up to this long for a second one before it gives any verdict. The
+ * second usually follows within this time, so its absence means nothing earlier.
+ */
 const AWAIT_SECOND_REPORT_MS = 2_000
 const CALM_PROBE_EVERY_MS = 10_000
 /** The marker waits so long after a watch event, because EndpointSlices change in bursts. */
