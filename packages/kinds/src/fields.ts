@@ -31,7 +31,7 @@ export const base64 = z
 /** RFC 3339, as milliseconds since the epoch. */
 export const timestamp = z.iso.datetime({ offset: true }).transform((text) => Date.parse(text))
 
-/** Metadata of a namespaced object; `kubectl` puts objects without a namespace into `default`. */
+/** Metadata of a namespaced object. A missing namespace becomes `default`, as with kubectl if its context names none. */
 export const namespacedMeta = z.object({
   name: objectName,
   namespace: dnsLabel.default('default'),

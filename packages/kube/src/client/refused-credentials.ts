@@ -1,6 +1,6 @@
 /**
- * An API server ends each connection whose credentials it refuses, so every further request would cost it a handshake. After two such
- * answers in a row, requests with the same credentials get the last answer without being sent, for a time that grows.
+ * An API server ends an HTTP/2 connection whose credentials it refuses, so every further request would cost it a handshake. After
+ * two such answers in a row, requests with the same credentials get the last answer without being sent, for a time that grows.
  */
 import { isDeepStrictEqual } from 'node:util'
 import type { ApiFailure } from './failure.ts'

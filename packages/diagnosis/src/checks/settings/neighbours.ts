@@ -71,7 +71,8 @@ export function checkKubeRouterPeers({ connection, neighbours }: Evidence): read
 
 /**
  * Returns the nodes on which the DaemonSet wants a speaker, or undefined if it is not found or has a node affinity. The taints
- * `node.kubernetes.io/*` are ignored, because Kubernetes adds tolerations for them to the pods of a DaemonSet.
+ * `node.kubernetes.io/*` are ignored, because Kubernetes adds tolerations for most of them to the pods of a DaemonSet. It adds
+ * none for `out-of-service`, and those for `not-ready` and `unreachable` cover only the effect NoExecute.
  */
 export function findWantedNodes(cluster: Cluster, { daemonSets, taints }: Neighbours): ReadonlySet<string> | undefined {
   const pod = findSpeakerDaemonSet(cluster, daemonSets)?.spec.template.spec
