@@ -139,6 +139,7 @@ export async function writeMove(client: Client, { address, pool, move }: ClaimVi
   if (patched.ok || patched.status !== 404 || move === undefined) return patched
   const claim = { apiVersion: KINDS[kind].apiVersion, kind, metadata: { name }, spec: { address, pool, holders: [] } }
   const created = await client.request({ method: 'POST', path: pathOf(kind), body: mergePatch(claim, note) })
+  // Somebody may have created the claim since the first patch.
   return created.ok || created.reason !== 'AlreadyExists' ? created : patch()
 }
 

@@ -69,7 +69,7 @@ function findWithCauses(evidence: Evidence, onlyLocal: boolean): readonly CheckF
   })
 }
 
-/** Returns the problems of earlier rows that explain the finding, according to the `causes` of its row. */
+/** Returns the root causes of a finding. They come from the first earlier row that explains it, by the `causes` of its own row. */
 function findCauses(
   finding: Finding,
   kind: CheckKind,

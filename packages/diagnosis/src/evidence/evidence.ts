@@ -209,7 +209,8 @@ export async function probeServices(
   const living = new Set(connection.facts.nodes.keys().filter((node) => !deadNodes.has(node)))
   const site = config && { ...describeSite(connection, config, assumeBackends(connection.facts), living), health }
   const sample = roundRobin.slice(0, SAMPLE_SIZE).map(({ key }) => key)
-  // Nodes are compared only in the last round, because those connections reach working pods, which may count them.
+  // With `site`, a Service that fails is also tried at the NodePorts of other nodes. Only the last round does that, because those
+  // connections reach working pods, which may count them.
   const context = { states, owners: speakers.owners, sample, port, site: isLast ? site : undefined, onProgress }
   const trials = await memory.tryDue(roundRobin.slice(0, MAX_TRIED), isLast, (due) => tryServices(due, connection, context))
   return { trials, others: roundRobin.slice(MAX_TRIED).map(({ key }) => key) }

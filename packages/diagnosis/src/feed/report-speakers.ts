@@ -82,8 +82,8 @@ export function reportSpeakers(
 const formatTime = (ms: number | undefined): string | null => (ms ? new Date(ms).toISOString() : null)
 
 /**
- * Lists the nodes with a speaker. A folder may have no pods, so the speakers' reports then name the nodes. Deleted Nodes are left
- * out, because their pods stay for a minute.
+ * Lists the nodes with a speaker. If no Pod is known, as with a folder of manifests in place of an API server, the speakers'
+ * reports name the nodes. Deleted Nodes are left out, because their pods stay for a minute.
  */
 function listNodes({ facts }: ClusterConnection, testimonies: readonly Testimony[]): readonly string[] {
   const names =

@@ -13,7 +13,7 @@ import { type DemoStage, type LanMachine, type ProgramLog, RETURN_AFTER_SECONDS,
 import type { Story } from './story.ts'
 import { duration, micros, thousands } from './table.ts'
 
-/** The client sends so many packets a second during a failover. */
+/** The client sends so many packets a second to each IP during a failover. */
 export const RATE = 500
 /** The demo fails if a takeover or a failback takes longer. */
 const MAX_TAKEOVER_MS = 30_000

@@ -13,7 +13,7 @@ import type { DemoStage } from './stage.ts'
 const HOME = 'CLARION_DEMO_HOME'
 const END_WITH_PARENT = ['--pdeathsig', 'TERM', '--']
 
-/** Returns the shared folder in the second process, and undefined in the first. */
+/** Returns the folder that `clarion ui` reads, if `playBesidePage` has started this process to play the demo. */
 export const findSharedHome = (): string | undefined => process.env[HOME]
 
 /** Resolves with the exit code of the demo. */

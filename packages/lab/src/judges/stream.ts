@@ -115,7 +115,7 @@ export function assertNothingLost({ lost, tcp: { failed } }: Cost, moved = false
   assert.ok(reset <= (moved ? MAX_RESET : 0), `${reset} connections reset`)
 }
 
-/** Asserts that nothing was lost, and that exactly one node answered ARP, apart from a short overlap or gap. */
+/** Asserts that only a few connections were reset, nothing else was lost, and one node answered ARP but for a short handover. */
 export function assertAnsweredAlone(cost: Cost): void {
   assertNothingLost(cost, true)
   const { both, silence } = cost.history

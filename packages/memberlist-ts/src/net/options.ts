@@ -18,7 +18,7 @@ export interface Hooks {
   vetoMerge?(members: readonly Member[]): boolean
   /**
    * A member knows our name at this other address. Return true if that was this node, and no other node has the name: the name then moves
-   * here. Without this hook the name stays there until its node has left or is forgotten.
+   * here. Without this hook the name stays there until its node has left, is forgotten, or has been dead for `deadNodeReclaimTime`.
    */
   isFormerSelf?(there: Member): boolean
   /** Returns bytes to attach to the ack for a UDP ping. A direct prober gets them in `pingComplete`. */

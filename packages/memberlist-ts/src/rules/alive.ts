@@ -83,7 +83,7 @@ function checkAddress(swim: Swim, node: NodeRecord, { Addr, Port }: Alive, now: 
   return node.state === 'left' || (node.state === 'dead' && isOld) ? 'reclaim' : 'AddressConflict'
 }
 
-/** Adds a node as dead with incarnation 0, so that `adopt` then revives it and reports a join. */
+/** Adds a node as dead with incarnation 0, so that a higher incarnation in the message revives it and reports a join. */
 function addUnknown(swim: Swim, { Node, Addr, Port, Meta, Vsn }: Alive, now: number): NodeRecord {
   const node: NodeRecord = {
     name: Node,

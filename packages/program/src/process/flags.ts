@@ -1,5 +1,5 @@
 /**
- * Parses flags and environment variables from a table of definitions, into typed values or a one-line error. Go's spellings are
+ * Parses flags and environment variables from a table of definitions, into typed values or a short error. Go's spellings are
  * accepted (`-name value`, `--name=value`, `--bool`, `--bool=false`), because MetalLB's manifests use them.
  */
 import { Command, CommanderError, Option } from 'commander'

@@ -40,7 +40,7 @@ export interface MadeMoves extends Pick<MovePlan, 'moves' | 'sideEffects' | 'pre
   readonly interruption: Interruption | null
 }
 
-/** Orders the moves, and polls the cluster until they are done, make no more progress, or are interrupted by Ctrl-C. */
+/** Asks the controller to move the IPs, and polls until the moves are done, make no progress, or are interrupted by Ctrl-C. */
 export async function makeMoves(firstPlan: MovePlan, backup: Backup, cluster: MovingCluster): Promise<MadeMoves> {
   const { stop } = cluster
   const plans: MovePlan[] = []

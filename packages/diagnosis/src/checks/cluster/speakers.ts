@@ -73,7 +73,10 @@ function describeLinksWithoutCarrier(links: NodeReport['links']): Omit<Finding, 
   return { state: 'link down', message: `there is no carrier on ${listLinksWithoutCarrier(links).join(', ')}`, remedy }
 }
 
-/** Finds the links without a carrier that no IP needs. They may be spare NICs, so they do not hide other faults of their node. */
+/**
+ * Finds the nodes that lack a carrier only on links that no IP needs. Those may be spare NICs. So this is a check of its own, and
+ * the node's other faults are still reported.
+ */
 export const findSpareLinksDown = ({ speakers }: Evidence): readonly Finding[] =>
   speakers.nodes
     .filter(({ lost, links }) => lost === null && listLinksWithoutCarrier(links).length > 0 && !lacksNeededLink(links))

@@ -6,8 +6,9 @@ import { countOf, type ListedPool, type PoolRow } from '@clarion/ui'
 import { mapPool } from './address-map.ts'
 import type { Survey } from './survey.ts'
 
+/** The page shows the address map of this many of the most urgent rows. A dual-stack pool has two rows. */
 const URGENT_UNFOLDED = 4
-/** This many of the most used pools are unfolded too, or several small, full pools would hide them. */
+/** The rows with the most used IPs get a map too, because small, full pools could otherwise take all places. */
 const BUSIEST_UNFOLDED = 2
 const NEARLY_FULL_FRACTION = 0.9
 
