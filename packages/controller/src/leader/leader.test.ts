@@ -16,7 +16,7 @@ function stage() {
     const version = String(++versions)
     if (request.do === 'release') lease = { holder: '', seconds: 1, transitions: lease?.transitions ?? 0, version }
     else if (request.do === 'object') lease = lease && { ...lease, alone: false, version }
-    else lease = { ...request, transitions: 'transitions' in request ? request.transitions : 0, version }
+    else lease = { ...request, transitions: 'transitions' in request ? request.transitions : 0, version, renewedAt: clock.now() }
     return { lease: lease ?? 'absent' }
   }
   const candidate = (me: string): { readonly leader: Leader; readonly changes: boolean[] } => {
@@ -194,6 +194,7 @@ test('a late renewal keeps the term, and another leader in between ends it', asy
 
 test.each([
   ['restored', ['leads', 'pauses', 'restored', 'leads']],
+  ['restored and objected to', ['leads', 'pauses', 'restored', 'leads']],
   ['deleted', ['leads', 'pauses', 'leads']],
   ['unchanged', ['leads', 'pauses', 'leads']],
 ] as const)('a leader whose Lease is %s during an outage hears %j', async (fate, expected) => {
@@ -207,8 +208,27 @@ test.each([
   await clock.pass(60_000)
   setAway('a')
   await clock.pass(30_000)
-  setLease({ restored: snapshot, deleted: undefined, unchanged: lease() }[fate])
+  const objectedTo = snapshot && { ...snapshot, alone: false, version: lease()?.version ?? '' }
+  setLease({ restored: snapshot, 'restored and objected to': objectedTo, deleted: undefined, unchanged: lease() }[fate])
   setAway(undefined)
   await clock.pass(60_000)
   expect(heard).toEqual(expected)
+})
+
+test('a new holder whose clock is behind shows no restore', async () => {
+  const { clock, candidate, setLease } = stage()
+  const held = { seconds: 12, transitions: 3 }
+  setLease({ ...held, holder: 'b', version: '1', renewedAt: 60_000 })
+  const { leader } = candidate('a')
+  const heard: string[] = []
+  leader.onRestored(() => heard.push('restored'))
+  await clock.pass(2_000)
+  setLease({ ...held, holder: 'c', version: '2', renewedAt: 1_000 })
+  await clock.pass(2_000)
+  setLease({ ...held, holder: 'c', version: '3', renewedAt: 1_000 })
+  await clock.pass(2_000)
+  expect(heard).toEqual([])
+  setLease({ ...held, holder: 'b', version: '1', renewedAt: 60_000 })
+  await clock.pass(2_000)
+  expect(heard).toEqual(['restored'])
 })

@@ -43,9 +43,8 @@ export interface Leader {
   /** Calls the listener whenever `leads()` changes, and at once if this controller leads. Returns a function that unsubscribes. */
   onChange(listener: (leads: boolean) => void): () => void
   /**
-   * Sets the listener for a restore of etcd. The Lease is renewed every few seconds, so a snapshot has an older version of it than the
-   * one last seen. The listener is called when this controller reads that version, which a leader does before it renews. It is not
-   * called if another controller has written the restored Lease first (docs/design/rare-limits.md#holds-and-restores).
+   * Sets the listener for a restore of etcd. The Lease is renewed every few seconds, so a snapshot has an older one than the one
+   * last seen. A leader reads that Lease before it can renew, so the listener is called before the leadership returns.
    */
   readonly onRestored: (listener: () => void) => void
   /** Returns why no write may be sent now, or undefined if this controller leads. Writes that need the Lease check it last. */
@@ -174,5 +173,14 @@ export function startLeader({
 
 const holderOf = (lease: Lead['lease']) => (typeof lease === 'object' ? lease.holder : lease)
 
-const hasGoneBack = (before: Lead['lease'], after: Lead['lease']): boolean =>
-  typeof before === 'object' && typeof after === 'object' && isNewer(before.version, after.version)
+/**
+ * Whether the Lease is older than the one seen before. Its version may not show that: a standby can object to the restored Lease
+ * before the leader reads it, and that write gets a new version. An objection keeps the old renewal time, so that is compared too.
+ * If the holder's wall clock is set back, this costs one needless relist.
+ */
+function hasGoneBack(before: Lead['lease'], after: Lead['lease']): boolean {
+  if (typeof before !== 'object' || typeof after !== 'object') return false
+  if (isNewer(before.version, after.version)) return true
+  if (before.renewedAt === undefined || after.renewedAt === undefined) return false
+  return after.holder === before.holder && after.renewedAt < before.renewedAt
+}

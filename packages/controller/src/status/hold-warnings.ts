@@ -18,7 +18,10 @@ export class HoldWarnings {
     if (releaseHold === undefined) this.#warnedUids.clear()
   }
 
-  /** Records one Warning for a held Service. If its condition already shows the hold, a former leader has dealt with it. */
+  /**
+   * Records one Warning for a held Service, unless its condition showed the hold when this controller first saw it as held. So a
+   * restart repeats no Warning, but a standby that has seen the hold begin repeats each once when it takes over.
+   */
   noteDecision(key: ServiceKey, decision: Decision): void {
     if (decision.decision !== 'Refused' || decision.refusal.why !== 'MassReleaseHeld') return
     const service = this.#releaseHold?.lost.get(key)

@@ -1,4 +1,4 @@
-/** The fields of a Lease that the election reads. Its timestamps come from other clocks and are ignored: only `version` shows a renewal. */
+/** The fields of a Lease that the election reads. Only `version` shows a renewal, because timestamps come from other clocks. */
 export interface LeaseView {
   /** The identity of the holder. It is empty after the Lease was released. */
   readonly holder: string
@@ -8,6 +8,8 @@ export interface LeaseView {
   readonly transitions: number
   /** resourceVersion, the precondition of every write. */
   readonly version: string
+  /** spec.renewTime, in milliseconds since the epoch by the holder's clock. Compare it only with another one of the same holder. */
+  readonly renewedAt?: number
   /** The holder has declared that no other controller runs, and no standby has objected (lead.ts). */
   readonly alone?: boolean
 }

@@ -7,7 +7,6 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { LEAD_TIMES, type LeaseView, leaseName } from '@clarion/core'
-import { textAt } from '@clarion/kinds'
 import { type ApiAnswer, type ApiClient, type ApiRequest, leasePort } from '@clarion/kube'
 import type { Clock } from '@clarion/program'
 import { type ClusterConnection, whyUnread } from './connection.ts'
@@ -104,20 +103,15 @@ export async function confirmLease(
   isHolderReady: boolean,
 ): Promise<ClusterConnection['lease']> {
   if (client === undefined || typeof lease !== 'object' || lease.holder === '') return lease
-  let renewedAt = Number.NaN
-  const request = async (apiRequest: ApiRequest) => {
-    const answer = await client.request(apiRequest)
-    if (answer.ok) renewedAt = Date.parse(textAt(answer.body, 'spec', 'renewTime') ?? '')
-    return answer
-  }
-  const requestLease = leasePort({ client: { request }, namespace, name: leaseName(lbClass), wallNow: Date.now, onTrouble() {} })
+  const requestLease = leasePort({ client, namespace, name: leaseName(lbClass), wallNow: Date.now, onTrouble() {} })
   const deadline = performance.now() + expiresAfterMs(lease)
   while (true) {
     const isLast = performance.now() > deadline
     const answer = await requestLease({ do: 'read' }, ANSWER_WITHIN_MS)
     if (!('lease' in answer)) return undefined
     if (answer.lease === 'absent' || answer.lease.version !== lease.version) return answer.lease
-    const isFresh = Math.abs(Date.now() - renewedAt) < (1_000 * lease.seconds) / 2
+    const { renewedAt } = answer.lease
+    const isFresh = renewedAt !== undefined && Math.abs(Date.now() - renewedAt) < (1_000 * lease.seconds) / 2
     if (isHolderReady && isFresh) return lease
     if (isLast) return { ...lease, holder: '' }
     await sleep(CONFIRM_EVERY_MS)

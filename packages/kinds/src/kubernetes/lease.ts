@@ -4,7 +4,7 @@ import { namespacedMeta } from '../fields.ts'
 import type { PlainObject } from '../plain.ts'
 import type { V1Lease, Written } from './core-types.ts'
 
-/** coordination.k8s.io/v1 Lease. Its timestamps are not read, because they come from another machine's clock. */
+/** coordination.k8s.io/v1 Lease. */
 export const leaseSchema = z.object({
   metadata: namespacedMeta.extend({ resourceVersion: z.string() }),
   spec: z
@@ -12,6 +12,7 @@ export const leaseSchema = z.object({
       holderIdentity: z.string().nullish(),
       leaseDurationSeconds: z.int().positive().nullish(),
       leaseTransitions: z.int().nonnegative().nullish(),
+      renewTime: z.string().nullish(),
     })
     .default({}),
 })
@@ -33,6 +34,7 @@ export function viewLease({ metadata, spec }: LeaseObject): LeaseView {
     seconds: spec.leaseDurationSeconds ?? DEFAULT_DURATION_SECONDS,
     transitions: spec.leaseTransitions ?? 0,
     version: metadata.resourceVersion,
+    ...(spec.renewTime && { renewedAt: Date.parse(spec.renewTime) }),
     ...(spec.holderIdentity && metadata.annotations[ALONE_ANNOTATION] === spec.holderIdentity && { alone: true }),
   }
 }

@@ -97,6 +97,11 @@ test('missing fields of other writers', async () => {
   expect([await ask({ do: 'read' }, 1), await ask({ do: 'read' }, 1)]).toEqual([nobody, nobody])
 })
 
+test('the time of the last renewal is read to the millisecond', async () => {
+  const { ask } = stage(whole({ ...mine, renewTime: TIME }))
+  expect(await ask({ do: 'read' }, 1)).toEqual({ lease: { ...view, renewedAt: NOW } })
+})
+
 test('an absent Lease; a failed precondition; a deleted Lease', async () => {
   const { ask, onTrouble } = stage(answered(404, {}, undefined), answered(409, {}, undefined), answered(404, {}, undefined))
   expect(await ask({ do: 'read' }, 1)).toEqual({ lease: 'absent' })
