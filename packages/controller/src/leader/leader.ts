@@ -44,7 +44,8 @@ export interface Leader {
   onChange(listener: (leads: boolean) => void): () => void
   /**
    * Sets the listener for a restore of etcd. The Lease is renewed every few seconds, so a snapshot has an older one than the one
-   * last seen. A leader reads that Lease before it can renew, so the listener is called before the leadership returns.
+   * last seen. A leader reads that Lease before it can renew, so the listener is called before the leadership returns. If the
+   * snapshot names another holder, it may not be called, but the next leader then begins a new term.
    */
   readonly onRestored: (listener: () => void) => void
   /** Returns why no write may be sent now, or undefined if this controller leads. Writes that need the Lease check it last. */
@@ -176,7 +177,7 @@ const holderOf = (lease: Lead['lease']) => (typeof lease === 'object' ? lease.ho
 /**
  * Whether the Lease is older than the one seen before. Its version may not show that: a standby can object to the restored Lease
  * before the leader reads it, and that write gets a new version. An objection keeps the old renewal time, so that is compared too.
- * If the holder's wall clock is set back, this costs one needless relist.
+ * If the holder's wall clock is set back, this costs one needless relist in each controller.
  */
 function hasGoneBack(before: Lead['lease'], after: Lead['lease']): boolean {
   if (typeof before !== 'object' || typeof after !== 'object') return false
