@@ -107,15 +107,21 @@ function describeCost(what: string, { udp, lost, tcp, history, ms }: Cost): stri
 
 /** A move may reset this many connections: those that are open just then, which the new owner does not know. */
 const MAX_RESET = 20
+/**
+ * One of them may hang instead. If the new owner's conntrack remembers an earlier connection from the same client port, it takes the
+ * segments for invalid, and kube-proxy's rules drop them.
+ */
+const MAX_UNANSWERED = 1
 
-/** Asserts that no datagram was lost and no connection failed. If the IP has `moved`, a few resets are allowed. */
+/** Asserts that no datagram was lost and no connection failed. If the IP has `moved`, those that were open just then may fail. */
 export function assertNothingLost({ lost, tcp: { failed } }: Cost, moved = false): void {
-  const { ECONNRESET: reset = 0, ...others } = failed
+  const { ECONNRESET: reset = 0, 'no answer': unanswered = 0, ...others } = failed
   assert.deepEqual([lost, others], [0, {}], 'datagrams, connections')
   assert.ok(reset <= (moved ? MAX_RESET : 0), `${reset} connections reset`)
+  assert.ok(unanswered <= (moved ? MAX_UNANSWERED : 0), `${unanswered} connections got no answer`)
 }
 
-/** Asserts that only a few connections were reset, nothing else was lost, and one node answered ARP but for a short handover. */
+/** Asserts that only the connections of a move failed, nothing else was lost, and one node answered ARP but for a short handover. */
 export function assertAnsweredAlone(cost: Cost): void {
   assertNothingLost(cost, true)
   const { both, silence } = cost.history
