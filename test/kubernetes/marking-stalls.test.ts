@@ -14,6 +14,11 @@ import { whyNoKubelets } from './why-no-kubelets.ts'
 
 const DEATHS = 10
 const GOAL_MS = 5_000
+/**
+ * A controller probes each node every 10 s, and spares one that has missed two probes in a row. So a probe must pass between two deaths,
+ * or a controller that was itself cut off in the first may miss the next node twice.
+ */
+const PAST_ROUTINE_PROBE_MS = 11_000
 
 test('each death is marked early, although another speaker stalls', {
   skip: whyNoKubelets() ?? false,
@@ -25,7 +30,7 @@ test('each death is marked early, although another speaker stalls', {
   await exposeEchoes(cluster)
   const nodeAt = (i: number): Host => cluster.lan.node(`n${1 + (i % 3)}`)
   for (let i = 0; i < DEATHS; i++) {
-    await waitForCalm(cluster)
+    await Promise.all([waitForCalm(cluster), sleep(PAST_ROUTINE_PROBE_MS)])
     const ms = await measureDeath(cluster, nodeAt(i), nodeAt(i + 1 + (i % 2)))
     assert.ok(ms < 4 * GOAL_MS)
   }

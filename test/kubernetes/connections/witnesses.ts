@@ -61,13 +61,20 @@ export async function watchMarks(cluster: KubeCluster, lifetime: Lifetime): Prom
   const { log } = start({ name: 'watch of pods', host, command: toolPath('kubectl'), args }, lifetime)
   await log.waitFor(() => true, { what: 'a pod', within: WITHIN_MS })
   const isRecent = (line: string) => Date.parse(line.slice(0, line.indexOf(' '))) > startedAt
+  const readRecentLines = () => readControllerLogs(cluster).filter(isRecent)
   return {
     listNodes: () => [...new Set(log.lines.flatMap(({ text }) => /^(\S+) ClarionNodeLost$/.exec(text)?.[1] ?? []))],
-    waitForMark: ({ name }) =>
-      log.waitFor(({ text }) => text === `${name} ClarionNodeLost`, { what: 'a mark', within: WITHIN_MS }),
+    async waitForMark({ name }) {
+      try {
+        await log.waitFor(({ text }) => text === `${name} ClarionNodeLost`, { what: 'a mark', within: WITHIN_MS })
+      } catch (cause) {
+        // The logs say why the node was spared, and they end with the cluster.
+        throw new Error(`No pod of ${name} was marked. The controllers logged:\n${readRecentLines().join('\n')}`, { cause })
+      }
+    },
     waitForSparing: (reason) =>
       eventually(`a controller to log ${reason}`, async () =>
-        readControllerLogs(cluster).some((line) => line.includes(`"reason":"${reason}"`) && isRecent(line)),
+        readRecentLines().some((line) => line.includes(`"reason":"${reason}"`)),
       ),
   }
 }
