@@ -99,7 +99,7 @@ const SPARED: Readonly<Record<Spared, string>> = {
   ReportersUnreachable:
     'The controller cannot reach two of the reporting speakers. It is cut off, or a firewall blocks port 7946.',
   UnreachableBefore:
-    'The node did not answer the controller before it was reported either. A firewall probably blocks port 7946.',
+    'The node did not answer the controller before it was reported either. A firewall probably blocks port 7946, or the controller was cut off just before.',
   TooManyLost: 'More than a third of the nodes are reported as lost, including those that died long ago.',
   MarkUndone: 'The kubelet made a marked pod ready again. The node is spared for at least ten minutes.',
   FactsStale: 'One of the controller’s watches is broken.',
