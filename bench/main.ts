@@ -58,7 +58,8 @@ async function measure(name: string): Promise<{ readonly code: number | null; re
 
 function keep(name: string, printed: string): void {
   const command = ['npm run bench --', name, ...options].join(' ')
-  const text = `# ${name}\n\n\`${command}\`, ${measuredOn()}\n\n\`\`\`text\n${printed.trim()}\n\`\`\`\n`
+  const output = printed.replace(/^\n+/, '').trimEnd() // The heading of a table may begin with an empty cell.
+  const text = `# ${name}\n\n\`${command}\`, ${measuredOn()}\n\n\`\`\`text\n${output}\n\`\`\`\n`
   const variant = name === 'cluster' ? ['--shapes', '--edits', '--metallb'].find((word) => options.includes(word)) : undefined
   const file = `${name}${variant?.slice(1) ?? ''}.md`
   saveIfAsked(join(ROOT, 'bench', 'results', file), text)
