@@ -11,6 +11,7 @@ import { type ServerRequest, SimApiServer } from '@clarion/lab/sim/api/server'
 import { virtualClock } from 'memberlist-ts'
 import { listAt, nameOf } from '../../outages/objects.ts'
 import { playHistory, type Scenario } from '../../outages/play.ts'
+import { isServed } from '../kubernetes/oldest.ts'
 import { type ApiServerLane, eventually, openLane } from '../support/lane.ts'
 
 const TIMEOUT_MS = 600_000
@@ -40,7 +41,7 @@ interface Watch {
 const isInstalled = (object: unknown): boolean =>
   ['Namespace default', 'Namespace metallb-system', 'Service kubernetes'].includes(`${at(object, 'kind')} ${nameOf(object)}`)
 
-async function recordHistory(): Promise<{ readonly requests: readonly ServerRequest[]; readonly watches: ReadonlySet<string> }> {
+async function recordHistory(): Promise<{ readonly requests: readonly ServerRequest[]; readonly watches: readonly string[] }> {
   const requests: ServerRequest[] = []
   const watches = new Set<string>()
   const breaches = await playHistory(SEED, SCENARIO, {
@@ -50,7 +51,8 @@ async function recordHistory(): Promise<{ readonly requests: readonly ServerRequ
     onRequest: (path) => parsePath(path).query.has('watch') && watches.add(omitLimits(path)),
   })
   assert.deepEqual(breaches, [])
-  return { requests, watches }
+  const canReplay = (path: string): boolean => isServed(parsePath(path).plural)
+  return { requests: requests.filter(({ path }) => canReplay(path)), watches: [...watches].filter(canReplay) }
 }
 
 function omitLimits(path: string): string {
@@ -161,7 +163,7 @@ describe('a history of the simulation at a real API server', { timeout: TIMEOUT_
     history = await recordHistory()
     lane = await openLane()
     client = await connectApi({ kubeconfig: lane.server.kubeconfig('admin'), env: {}, userAgent: 'clarion-test/imitation' })
-    watches = await Promise.all(Array.from(history.watches, openWatch))
+    watches = await Promise.all(history.watches.map(openWatch))
   })
   after(() => {
     client?.close()

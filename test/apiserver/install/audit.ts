@@ -2,6 +2,7 @@
 
 import { readFileSync } from 'node:fs'
 import { at, isPlainObject, type PlainObject, textAt } from '../../../packages/kinds/src/plain.ts'
+import { isServed } from '../kubernetes/oldest.ts'
 import type { ApiServer } from '../support/apiserver.ts'
 
 /** One verb on one resource, as a role gives it. */
@@ -61,13 +62,10 @@ export function uses(asked: AuditedRequest, { namespace, group, resource, verb, 
   return same && (namespace === undefined || asked.namespace === namespace) && (name === undefined || asked.name === name)
 }
 
-/** Kubernetes serves ServiceCIDRs since 1.33, so no program can use that right on the oldest server. */
-const isServed = ({ resource }: Right): boolean => resource !== 'servicecidrs' || process.env.CLARION_KUBERNETES !== 'oldest'
-
 /** Rights that none of these requests needed, as sentences. */
 export function unused(rights: readonly Right[], asked: readonly AuditedRequest[]): readonly string[] {
   return rights
-    .filter((right) => isServed(right) && !asked.some((one) => uses(one, right)))
+    .filter((right) => isServed(right.resource) && !asked.some((one) => uses(one, right)))
     .map(({ role, verb, group, resource, name }) => {
       const what = `${resource}${group === '' ? '' : `.${group}`}${name === undefined ? '' : ` ${name}`}`
       return `${role}: nobody needed to ${verb} ${what}`

@@ -10,3 +10,6 @@ export function installOldestKubernetes(progress: (line: string) => void): strin
   const packages = [`kubernetes-server=${VERSION}`, 'etcd']
   return installFromConda({ prefix: cacheFolder('kubernetes', VERSION), packages, programs: LEAN }, progress)
 }
+
+/** Whether the API server of this run knows a resource. Kubernetes serves ServiceCIDRs since 1.33, so the oldest does not. */
+export const isServed = (resource: string): boolean => resource !== 'servicecidrs' || process.env.CLARION_KUBERNETES !== 'oldest'
