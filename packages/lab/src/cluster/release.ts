@@ -20,9 +20,10 @@ export const RELEASES = {
   '0.11': 'e21e836',
   '0.12': '643d0be',
   '0.13': '9fd55d3',
+  '0.14': '6f72d3a',
 }
 /** The release that clusters run before this one. */
-export const RELEASED = RELEASES['0.13']
+export const RELEASED = RELEASES['0.14']
 export const OLDER_RELEASES: readonly string[] = Object.values(RELEASES).filter((commit) => commit !== RELEASED)
 /** These releases have `clarion backup`, but a restore cannot move a Service that has another IP already. */
 export const RELEASES_WITHOUT_MOVES = [RELEASES['0.5'], RELEASES['0.6']]
