@@ -42,7 +42,7 @@ jobs:
           - name: search
             steps: search
           - name: histories
-            steps: histories 'histories, unwell' 'histories, no address'
+            steps: histories 'histories, unwell' 'histories, no address' 'histories, 8 nodes' 'histories, 17 nodes'
           - name: kubernetes
             steps: Kubernetes
     runs-on: ubuntu-24.04

@@ -264,7 +264,8 @@ const isWithoutPods: Fault = (world, node) => {
   const { facts } = world
   const isOnIsland = (one: string) => !facts.has('two-networks') && facts.all('island').some(([side]) => isAmong(one, side))
   const others = facts.nodes.filter((other) => other !== node && isRunning(world, other) && !isOnIsland(other))
-  const ways: readonly Traffic[] = facts.has('two-networks') ? ['gossip', 'multicast'] : ['gossip']
+  const hasOwnSegment = facts.has('two-networks') && facts.all('rack').length === 0
+  const ways: readonly Traffic[] = hasOwnSegment ? ['gossip', 'multicast'] : ['gossip']
   const isCut = (traffic: Traffic) => others.length > 0 && !others.some((other) => connects(facts, node, other, traffic))
   return facts.has('tunnel-down', node) || ways.some(isCut)
 }

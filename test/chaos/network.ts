@@ -113,6 +113,8 @@ export function passes(facts: Facts, from: Card, to: Card, traffic: Traffic = 'o
   if (facts.all('island').some(([side]) => isInside(a, side) !== isInside(b, side))) return false
   if (!isNode(a) || !isNode(b)) return true
   if (network === 'lan' && facts.has('isolated-ports')) return false
+  const isRouted = network === 'cluster' && facts.all('rack').some(([rack]) => isAmong(a, rack) !== isAmong(b, rack))
+  if (isRouted && traffic !== 'gossip') return false
   if (traffic === 'gossip' && [a, b].some((node) => isTunnelDown(facts, node) || facts.has('without-ip', node))) return false
   if (traffic === 'heartbeats' && facts.has('without-lists', b)) return false
   const filters = [...facts.all('filter', traffic), ...(traffic === 'multicast' ? facts.all('filter', 'heartbeats') : [])]

@@ -7,6 +7,7 @@
  *
  * All the time it checks that no address moves without need (judge-calm.ts), and that no outage is much longer than with gossip alone (judge-outages.ts).
  * No speaker may harm another machine (judge-harm.ts), and no sick node may keep an address (judge-health.ts).
+ * No speaker may stay undecided about a dead node (judge-verdicts.ts).
  * With BGP it also checks the paths of the routers (judge-routes.ts), and with early marking the marks (judge-marks.ts).
  */
 
@@ -30,6 +31,7 @@ import { MarkJudge } from './judge-marks.ts'
 import { type Epoch, judgeOutage } from './judge-outages.ts'
 import { judgeReports } from './judge-reports.ts'
 import { judgeRoutes } from './judge-routes.ts'
+import { DECIDED_WITHIN_MS, judgeVerdicts } from './judge-verdicts.ts'
 import { allCards, type Card, CLIENTS, isNode } from './network.ts'
 import { bgpRoutersOf } from './routers.ts'
 import { BEYOND_GOSSIP_MS, Meter, type Score } from './score.ts'
@@ -146,6 +148,7 @@ export async function* playHistory(history: History, open: OpenStage, notes = ne
       for (let left = ms; left > 0; left -= SETTLED_AFTER_MS) {
         await stage.pass(Math.min(left, SETTLED_AFTER_MS))
         observer.judgeHarm()
+        observer.judgeVerdicts()
         if (stage.takeArpPeak !== undefined) notes.meter.arpPeaks.push(stage.takeArpPeak())
         if (left >= SETTLED_AFTER_MS) yield await observer.check(world)
       }
@@ -182,7 +185,8 @@ class Observer {
   readonly #addresses = new Set<string>()
   /** The neighbour tables of the clients, by client and address. */
   readonly #neighbours = new Map<string, Card | undefined>()
-  readonly #harm: Breach[] = []
+  /** The breaches that were found between two checks. */
+  readonly #sinceCheck: Breach[] = []
   #worldsSinceCheck: World[] = []
 
   constructor(stage: Stage, setting: Facts, { marks, calm, notes }: Judges) {
@@ -211,8 +215,13 @@ class Observer {
   judgeHarm(): void {
     for (const harm of this.#stage.takeHarm?.() ?? []) {
       const breach = judgeHarm(harm, this.#worldsOf(SETTLED_AFTER_MS + REPORTS_LAG_MS), this.#notes.excuses)
-      if (breach !== undefined) this.#harm.push(breach)
+      if (breach !== undefined) this.#sinceCheck.push(breach)
     }
+  }
+
+  judgeVerdicts(): void {
+    const [world, ...later] = this.#worldsOf(DECIDED_WITHIN_MS)
+    if (world !== undefined && later.length === 0) this.#sinceCheck.push(...judgeVerdicts(world, this.#stage))
   }
 
   #worldsOf = (ms: number): readonly World[] => {
@@ -231,7 +240,7 @@ class Observer {
       ...sights.flatMap((sight) => judgeMemory(this.#worldsSinceCheck, sight, this.#notes.excuses) ?? []),
       ...bgpRoutersOf(world.facts).flatMap(({ name }) => this.#judgeRoutes(world, name)),
       ...sights.flatMap((sight) => judgeHealth(sight, this.#worldsOf) ?? []),
-      ...this.#harm.splice(0),
+      ...this.#sinceCheck.splice(0),
       ...(this.#marks?.judge() ?? []),
       ...(this.#calm?.judge(this.#stage.clock.now()) ?? []),
     ]

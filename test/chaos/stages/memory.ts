@@ -120,6 +120,7 @@ export async function openMemoryStage(
     takeClaims: (client) => claims.get(client)?.splice(0) ?? [],
     takeHarm: () => harm.splice(0),
     takeArpPeak: () => network.arp.takePeak(),
+    readVerdicts: (node, link) => nodes.get(node)?.readVerdicts(link) ?? new Map(),
     readAnswering: (node) => nodes.get(node)?.readAnswering() ?? new Map(),
     readPaths: (router, prefix) => routers.readPaths(router, prefix),
     readLostNodes: (node) => readLostNodes(nodes.get(node)?.readState()) ?? [],
@@ -161,6 +162,8 @@ interface Process {
   readonly speaker: SimSpeaker
   readonly clock: Leash
   readonly log: Reports['log']
+  /** The last verdict in the debug log, by interface and member. */
+  readonly verdicts: Map<unknown, Map<string, string>>
   readonly sync: () => void
   isLeaving: boolean
 }
@@ -237,6 +240,8 @@ class MemoryNode {
 
   readAnswering = (): ReadonlyMap<string, readonly string[]> | undefined => this.#process?.speaker.answering()
 
+  readVerdicts = (link: string): ReadonlyMap<string, string> | undefined => this.#process?.verdicts.get(link)
+
   readState(): unknown {
     return this.#folder.state.entries().find(([path]) => path.includes('/configurationstates/'))?.[1]
   }
@@ -263,6 +268,7 @@ class MemoryNode {
     const clock = leash(this.#machine.clock, view.has('late-timers') ? () => MAX_LATE_MS * random() ** 2 : undefined)
     const synced = Promise.withResolvers<void>()
     const log: Reports['log'][number][] = []
+    const verdicts: Process['verdicts'] = new Map()
     const folder = this.#folder.open(`speaker-${name}`, clock)
     const perform: typeof folder.perform = (effect) => {
       if (effect.do === 'write-l2-status') this.statuses.add(effect.service)
@@ -284,6 +290,8 @@ class MemoryNode {
       random,
       log: simLog(name, clock.now, ({ level, msg, fields }) => {
         if (level !== 'debug') log.push({ msg, ...fields })
+        if (msg === 'failover state' && fields.member !== undefined)
+          verdicts.set(fields.interface, (verdicts.get(fields.interface) ?? new Map()).set(fields.member, fields.state))
         trace?.(name, `${level} ${msg} ${JSON.stringify(fields)}`)
       }),
       proxyChecks: checksOfProxy(uptimeMs),
@@ -298,6 +306,6 @@ class MemoryNode {
         this.#kept = facts
       },
     })
-    return { speaker, clock, log, sync: synced.resolve, isLeaving: false }
+    return { speaker, clock, log, verdicts, sync: synced.resolve, isLeaving: false }
   }
 }
