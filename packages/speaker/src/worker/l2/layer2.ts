@@ -310,8 +310,8 @@ export class Layer2 implements Announcer<Layer2Message> {
     if (isClient) {
       this.#heartbeats?.answered(address, link)
       rules?.requested.add(address)
+      rules?.noteAnswered(address, this.#deps.clock.now())
     }
-    rules?.noteAnswered(address, this.#deps.clock.now())
     this.#owners.noteRequest(link)
   }
 
