@@ -27,8 +27,11 @@ export function isIsolated(context: IsolationContext, now: number): boolean {
   if (nodeLink?.hasCarrier === false) return true
   const isCutOff = nodeLink === undefined ? gossip.isCutOff?.() === true : nodeLink.reception.isIsland(now)
   // The node link is cut off. That isolates us only if some other node is still heard, because all others may be dead.
-  if (isCutOff) return listStaying(context, now).length > 0
-  if (gossip.isAlone?.() !== true) return false
+  // A node that this link has never heard may be in another subnet, so it counts only if gossip fails too.
+  const isAlone = gossip.isAlone?.() === true
+  const isMissed = ({ node }: LinkMember): boolean => isAlone || nodeLink === undefined || nodeLink.members.of(node).length > 0
+  if (isCutOff) return listStaying(context, now).some(isMissed)
+  if (!isAlone) return false
   // Gossip reaches nobody. The fault is ours if gossip has had time to meet a node that we hear, and still works there. Without heartbeats
   // on the node link, hearing that node is enough.
   const showsOurFault = (member: LinkMember): boolean =>
