@@ -72,3 +72,13 @@ test('a stop is named until its time is over, and noticed once', () => {
   expect(heard.take(said(own, own.takeForHeartbeat(100)), 100).stopped).toEqual([])
   expect(own.takeForHeartbeat(400)).toEqual([])
 })
+
+test('the end of a stand-in is noticed, although it leaves the digest as it is', () => {
+  const own = new OwnHolds()
+  const heard = new HeardHolds()
+  own.set(ip(1), { term: 1, declined: false, standsInFor: 'b' })
+  heard.take(said(own, own.takeForHeartbeat(0)), 0)
+  own.set(ip(1), { term: 1, declined: false })
+  expect([...heard.take(said(own, own.takeForHeartbeat(100)), 100).changed]).toEqual([ip(1)])
+  expect(heard.get(ip(1))).toEqual({ term: 1, declined: false })
+})

@@ -159,7 +159,9 @@ export class HeardHolds extends HoldSet {
     const before = this.#stopped
     if (stopped.length > 0 || before.size > 0) this.#stopped = new Set(stopped.map(({ address }) => address))
     const changed = new Set<Ip>()
-    if (stopped.length === 0 && this.matches(heartbeat)) {
+    // The digest leaves `standsInFor` out, so the listed holds must show a change of it.
+    const isKnown = ({ address, standsInFor }: Hold): boolean => this.get(address)?.standsInFor === standsInFor
+    if (stopped.length === 0 && this.matches(heartbeat) && heartbeat.holds.every(isKnown)) {
       this.differsSince = undefined
       return { changed, stopped: [] }
     }
