@@ -103,9 +103,10 @@ export function peersOn({ peers }: BgpConfig, node: Pick<NodeView, 'labels'>): r
   return peers.filter(({ nodeSelectors }) => matchesAny(nodeSelectors, node.labels))
 }
 
+/** The label comes first, because an excluded node must stay out of the comparison of health, also while it is NetworkUnavailable. */
 export function whyUnfit(node: NodeView, ignoreExcludeLB: boolean): NodeUnfit | undefined {
-  if (node.networkUnavailable) return 'NodeNetworkUnavailable'
-  return isExcluded(node, ignoreExcludeLB) ? 'NodeLabeledExcludeBalancers' : undefined
+  if (isExcluded(node, ignoreExcludeLB)) return 'NodeLabeledExcludeBalancers'
+  return node.networkUnavailable ? 'NodeNetworkUnavailable' : undefined
 }
 
 const isExcluded = ({ labels }: NodeView, ignoreExcludeLB: boolean): boolean => !ignoreExcludeLB && labels.has(EXCLUDE_LABEL)

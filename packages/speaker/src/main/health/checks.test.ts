@@ -54,6 +54,14 @@ test('the worker hears the first result and each change, until the end', async (
   expect(await play({ ipv4: false })).toEqual([])
 })
 
+test.each([false, true])('an excluded node reports no results, with NetworkUnavailable %s', async (networkUnavailable) => {
+  const { play, cluster } = begin()
+  const labels = new Map([['node.kubernetes.io/exclude-from-external-load-balancers', '']])
+  await play({})
+  Object.assign(cluster.facts.nodes.get('n1') ?? {}, { labels, networkUnavailable })
+  expect(await play({})).toEqual(['undefined'])
+})
+
 test('there is no result before the proxy was asked', async () =>
   expect(await begin().play({ proxy: new Promise(() => {}) })).toEqual([]))
 

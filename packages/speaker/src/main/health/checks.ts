@@ -83,8 +83,8 @@ export function watchNode(checks: NodeChecks, options: WatchOptions): () => void
     cluster.facts.services.values().some(({ ips }) => ips.some((ip) => familyOf(ip) === otherFamily))
 
   /**
-   * Returns the failed checks, or undefined if the node is labelled as excluded from load balancers, like a control plane node, and is not
-   * NetworkUnavailable. Such a node announces nothing, so it must not count as healthier than the others.
+   * Returns the failed checks, or undefined if the node is labelled as excluded from load balancers, like a control plane node. Such
+   * a node announces nothing, so it must not count as healthier than the others.
    */
   const listFailed = (): readonly Check[] | undefined => {
     const self = cluster.facts.nodes.get(node)
