@@ -147,8 +147,8 @@ test('a node that has never answered is spared, until it has answered in calm ti
 })
 
 test.each([
-  [10_000, ['n3']],
-  [20_000, []],
+  [20_000, ['n3']],
+  [30_000, []],
 ])('a node that is silent for %i ms before its reports come has the marks %j', async (ms, marks) => {
   const { play } = await begin()
   await play(ms, { reports: {} })
@@ -245,7 +245,7 @@ test.each<[string, readonly string[], Partial<typeof DEATH>]>([
 ])('probes in calm times: if %s, the blocked nodes are %j', async (_, blocked, change) => {
   const { play, seen } = await begin([], { n3: 'silent' })
   expect(seen.blocked).toEqual([])
-  await play(21_000, change)
+  await play(31_000, change)
   expect(seen.blocked).toEqual(blocked)
   await play(10_000, { answers: {} })
   expect(seen.blocked).toEqual([])
@@ -253,7 +253,7 @@ test.each<[string, readonly string[], Partial<typeof DEATH>]>([
 
 test('no node stays blocked when all speakers are gone', async () => {
   const { play, seen } = await begin([], { n3: 'silent' })
-  await play(21_000, { reports: {} })
+  await play(31_000, { reports: {} })
   expect(seen.blocked).toEqual(['n3'])
   await play(11_000, { speakers: [] })
   expect(seen.blocked).toEqual([])

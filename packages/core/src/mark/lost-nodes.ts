@@ -15,9 +15,10 @@ import type { MarkingFacts } from './facts.ts'
 
 const REPORTS_NEEDED = 2
 /**
- * After this many unanswered routine probes, a node counts as hidden by a firewall. One is too few, because the node may just have died.
+ * After this many unanswered routine probes, a node counts as hidden by a firewall. Two are too few: the controller may have been cut off
+ * for one, and the node may have died just before the next.
  */
-export const UNREACHABLE_AFTER_PROBES = 2
+export const UNREACHABLE_AFTER_PROBES = 3
 /** After a kubelet has made a marked pod ready again, its node's pods are not marked for this long. */
 const SPARE_AFTER_UNDO_MS = 600_000
 
