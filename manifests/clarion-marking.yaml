@@ -2895,8 +2895,8 @@ spec:
             httpGet: {host: 127.0.0.1, path: /healthz, port: 17472}
             initialDelaySeconds: 10
             periodSeconds: 10
-            timeoutSeconds: 1
-            failureThreshold: 3
+            timeoutSeconds: 5
+            failureThreshold: 9
           readinessProbe:
             httpGet: {host: 127.0.0.1, path: /readyz, port: 17472}
             periodSeconds: 5

@@ -358,11 +358,12 @@ speaker:
     # Restart the container when `/healthz` fails. This also adds a startup probe, which gives a slow start three minutes.
     enabled: true
     port: 17472
-    failureThreshold: 3
+    # Restart only after 90 s of failures, because a takeover of thousands of IPs on a busy node can delay `/healthz` for most of a minute.
+    failureThreshold: 9
     initialDelaySeconds: 10
     periodSeconds: 10
     successThreshold: 1
-    timeoutSeconds: 1
+    timeoutSeconds: 5
   readinessProbe:
     # Count the pod as ready only while `/readyz` succeeds.
     enabled: true

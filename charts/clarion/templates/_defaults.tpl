@@ -242,11 +242,11 @@ speaker:
   livenessProbe:
     enabled: true
     port: 17472
-    failureThreshold: 3
+    failureThreshold: 9
     initialDelaySeconds: 10
     periodSeconds: 10
     successThreshold: 1
-    timeoutSeconds: 1
+    timeoutSeconds: 5
   readinessProbe:
     enabled: true
     port: 17472
