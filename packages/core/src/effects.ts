@@ -261,6 +261,8 @@ export interface WriteL2Status {
   readonly unanswered?: string | undefined
   /** Why the addresses came to this node from another one. */
   readonly lastMove?: string | undefined
+  /** The node that gets the traffic, while `node` only answers with its MAC. */
+  readonly standsInFor?: string | undefined
 }
 
 export interface DeleteL2Status {

@@ -112,6 +112,8 @@ export interface AnnouncingNode {
   readonly unanswered?: string
   /** Why the addresses came to this node from another one. */
   readonly lastMove?: string
+  /** The node that gets the traffic, while `node` only answers with its MAC. */
+  readonly standsInFor?: string
 }
 
 export type FamilyPolicy = 'SingleStack' | 'PreferDualStack' | 'RequireDualStack'

@@ -125,6 +125,13 @@ test('ServiceL2Status: a written object is read', () => {
   expect(viewL2Status(serviceL2StatusSchema.parse(written))).toEqual(about)
 })
 
+test('ServiceL2Status: a stand-in names the node that gets the traffic, and its own in the label by which it is deleted', () => {
+  const about = { service: 'web/shop', node: 'n1', interfaces: ['eth0'], standsInFor: 'n2' } as const
+  const written = l2StatusObject({ do: 'write-l2-status', ...about }, { name: 'l2-x', namespace: 'metallb-system', hash })
+  expect(written).toMatchObject({ metadata: { labels: { 'metallb.io/node': 'n1' } }, status: { node: 'n2' } })
+  expect(viewL2Status(serviceL2StatusSchema.parse(written))).toEqual(about)
+})
+
 test('pool status: counters above 2^53, and never above int64', () => {
   const counts = { assignedIPv4: 1n, assignedIPv6: 2n, availableIPv4: 3n, availableIPv6: 2n ** 64n }
   expect(poolStatusPatch({ do: 'write-pool-status', pool: 'p', ...counts })).toEqual({

@@ -117,7 +117,11 @@ const SET_BY_CLARION: readonly Row[] = [
   ],
   ['clarion.dev/last-move', 'ServiceL2Status', 'Says why the IP came to this node.'],
   ['clarion.dev/unanswered', 'ServiceL2Status', 'Says why an IP of the Service is announced by no node, or by two machines.'],
-  ['clarion.dev/reported-by', 'ServiceL2Status', 'Names the node of a speaker up to 0.3 that reports an unannounced Service.'],
+  [
+    'clarion.dev/reported-by',
+    'ServiceL2Status',
+    'Names the node that answers in place of an absent speaker, or that of a speaker up to 0.3 that reports an unannounced Service.',
+  ],
 ]
 
 const tableOf = (rows: readonly Row[]): string =>

@@ -27,13 +27,13 @@ export interface ApiPrograms {
   speaker(host: Host, kubeconfig: string, args?: readonly string[], inside?: readonly string[]): Program
 }
 
-export function openApiPrograms(server: ApiServer, lifetime: Lifetime): ApiPrograms {
+export function openApiPrograms(server: ApiServer, lifetime: Lifetime, dist = DIST): ApiPrograms {
   return {
     async controller({ at = server.url, args = [], preload = [] } = {}) {
       const [port = 0] = await freePorts(1)
       const own = ['--kubeconfig', server.kubeconfig('controller', at), '--port', '0', '--health-probe-port', String(port)]
       const mode = ['--webhook-mode', 'disabled']
-      const { command, args: words } = nodeProgram(join(DIST, 'controller.mjs'), [...own, ...mode, ...args])
+      const { command, args: words } = nodeProgram(join(dist, 'controller.mjs'), [...own, ...mode, ...args])
       const imports = preload.flatMap((module) => ['--import', module])
       const program = start({ name: 'controller', command, args: [...imports, ...words], env }, lifetime)
       return {
@@ -47,7 +47,7 @@ export function openApiPrograms(server: ApiServer, lifetime: Lifetime): ApiProgr
     speaker(host, kubeconfig, args = [], inside = []) {
       const own = ['--node-name', host.name, '--ml-bindaddr', host.ip, '--ml-labels', SPEAKER_LABELS, '--kubeconfig', kubeconfig]
       return start(
-        { name: `speaker ${host.name}`, host, inside, ...nodeProgram(join(DIST, 'speaker.mjs'), [...own, ...args]), env },
+        { name: `speaker ${host.name}`, host, inside, ...nodeProgram(join(dist, 'speaker.mjs'), [...own, ...args]), env },
         lifetime,
       )
     },

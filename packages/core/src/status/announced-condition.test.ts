@@ -95,6 +95,9 @@ describe('a speaker’s reason why no node answers', () => {
   })
   test('follows the reason why the address came to the node', () => {
     expect(said({ ...on('a', 'eth0'), lastMove: 'MemberLost b' })).toEqual(yes('node a on eth0 (MemberLost b)'))
+    expect(said({ ...on('a', 'eth0'), lastMove: 'StandsIn b', standsInFor: 'b' })).toEqual(
+      yes('node b (its speaker is away, so node a on eth0 answers for it)'),
+    )
   })
   test('is added by a node that answers for some of the addresses', () => {
     expect(said(why('a', 'IPv6NotAnnounced: not yet.', 'eth0'))).toEqual(yes('node a on eth0 (IPv6NotAnnounced: not yet.)'))

@@ -37,7 +37,7 @@ export function peersInCondition({ announcedCondition: shown }: Shown): string |
   return shown?.status === 'True' ? shown.message.split(SENT_BY_BGP)[1] : undefined
 }
 
-/** Returns the nodes that the condition names as answering, for users who may list only their own namespace. */
+/** Returns the nodes that the condition names as getting the traffic, for users who may list only their own namespace. */
 export function nodesInCondition({ announcedCondition: shown }: Shown): readonly string[] {
   return shown?.status === 'True' ? (shown.message.match(/(?<=from node )[\w.-]+/g) ?? []) : []
 }
@@ -190,8 +190,9 @@ const NO_SPEAKER = unansweredText({
 /** Names the protocol only for IPv6. If the text for IPv4 changed, an upgrade would rewrite the conditions of all Services. */
 const protocol = (ips: ServiceView['ips']): string => (ips.every((ip) => familyOf(ip) === 'ipv6') ? ' by NDP' : '')
 
-function describeReport({ node, interfaces = [], lastMove, unanswered }: AnnouncingNode): string {
+function describeReport({ node, interfaces = [], lastMove, unanswered, standsInFor }: AnnouncingNode): string {
   const at = interfaces.length === 0 ? `node ${node}` : `node ${node} on ${joinFirstFew([...interfaces].sort(), ', ')}`
-  const remarks = [lastMove, unanswered].flatMap((remark) => (remark === undefined ? [] : ` (${remark})`))
-  return at + remarks.join('')
+  const inBrackets = (remark: string | undefined): string => (remark === undefined ? '' : ` (${remark})`)
+  if (standsInFor === undefined) return at + inBrackets(lastMove) + inBrackets(unanswered)
+  return `node ${standsInFor} (its speaker is away, so ${at} answers for it)${inBrackets(unanswered)}`
 }

@@ -31,8 +31,8 @@ export interface L2StatusView extends AnnouncingNode {
 /** The annotation that says why no node answers for an IP of the Service, or that another machine answers too. */
 const UNANSWERED = 'clarion.dev/unanswered'
 /**
- * Speakers of 0.2 and 0.3 report a Service that no node answers for in an object without a status. This annotation has their
- * node.
+ * The annotation that names the writer's node where the status does not. A stand-in's status names the node that gets the traffic, because
+ * Kube-OVN lets only that node serve. Speakers of 0.2 and 0.3 report a Service that no node answers for in an object without a status.
  */
 const REPORTED_BY = 'clarion.dev/reported-by'
 /** The annotation that says why the Service's IPs moved to this node. */
@@ -47,29 +47,32 @@ export function viewL2Status({ metadata, status }: ServiceL2StatusObject): L2Sta
   const unanswered = annotations[UNANSWERED]
   if (status === undefined && unanswered === undefined) return undefined
   // From here on, an object without a status is the report of a speaker up to 0.3, with these values in its metadata.
-  const node = status === undefined ? annotations[REPORTED_BY] : status.node
+  const node = annotations[REPORTED_BY] ?? status?.node
   const name = status === undefined ? labels['metallb.io/service-name'] : status.serviceName
   const namespace = status === undefined ? labels['metallb.io/service-namespace'] : status.serviceNamespace
   if (!node || !name || !namespace) return undefined
   const interfaces = status && [...new Set(status.interfaces.flatMap((entry) => entry.name || []))].sort()
   const lastMove = annotations[LAST_MOVE]
+  const standsInFor = status?.node === node ? undefined : status?.node
   return {
     service: serviceKey(namespace, name),
     node,
     interfaces,
     ...(unanswered !== undefined && { unanswered }),
     ...(lastMove !== undefined && { lastMove }),
+    ...(standsInFor && { standsInFor }),
   }
 }
 
 export function l2StatusObject(
-  { service, node, interfaces, unanswered, lastMove }: WriteL2Status,
+  { service, node, interfaces, unanswered, lastMove, standsInFor }: WriteL2Status,
   { name, namespace, hash }: { name: string; namespace: string; hash: (text: string) => string },
 ): PlainObject {
   const serviceRef = keyParts(service)
   const annotations = {
     ...(unanswered !== undefined && { [UNANSWERED]: unanswered }),
     ...(lastMove !== undefined && { [LAST_MOVE]: lastMove }),
+    ...(standsInFor !== undefined && { [REPORTED_BY]: node }),
   }
   return {
     apiVersion: 'metallb.io/v1beta1',
@@ -82,7 +85,7 @@ export function l2StatusObject(
     },
     spec: {},
     status: {
-      node,
+      node: standsInFor ?? node,
       serviceName: serviceRef.name,
       serviceNamespace: serviceRef.namespace,
       // The names are sorted, so that another order does not look like a change.

@@ -71,7 +71,14 @@ test('a status whose creation had no answer does not stay beside the next one', 
   expect(objects.size).toBe(1)
 })
 
-test('nor does it stay when another node has taken the address', async () => {
+test('a status is created again when it must name another node, because that field is immutable', async () => {
+  const { writes, statuses } = server()
+  await statuses.write({ ...status, standsInFor: 'n2' })
+  await statuses.write(status)
+  expect(writes.map((write) => /"node":"(\w+)"/.exec(write)?.[1] ?? write)).toEqual(['POST', 'n2', 'DELETE', 'POST', 'n1'])
+})
+
+test('a status whose creation had no answer does not stay when another node has taken the address', async () => {
   const { objects, statuses } = server(true)
   await statuses.write(status)
   await statuses.delete(about)

@@ -34,6 +34,8 @@ export interface StatusesOptions {
 /** Our knowledge of a status object that this process has created. */
 interface Written {
   readonly name: string
+  /** The node in its status, which the API server does not let anyone change. */
+  readonly node?: string | undefined
   /** The annotations that were last written. Undefined if it is unclear whether our POST has created the object. */
   annotations: PlainObject | undefined
   /**
@@ -60,6 +62,8 @@ export interface StatusKind<Write> {
 
 export const L2_STATUS: StatusKind<WriteL2Status> = { kind: 'ServiceL2Status', namePrefix: 'l2', render: l2StatusObject }
 export const BGP_STATUS: StatusKind<WriteBgpStatus> = { kind: 'ServiceBGPStatus', namePrefix: 'bgp', render: bgpStatusObject }
+
+const nodeOf = (object: unknown): string | undefined => textAt(object, 'status', 'node')
 
 function annotationsOf(object: unknown): PlainObject {
   const annotations = at(object, 'metadata', 'annotations')
@@ -145,8 +149,8 @@ export class ServiceStatuses<Write extends AboutService> {
     const cleanup = await this.begin()
     if (!cleanup.done) return cleanup
     const written = this.#written.get(effect.service)
-    // There is no object yet, or only one that a failed POST may have left. Such an object is deleted first.
-    if (written?.annotations === undefined) {
+    // There is no object yet, or only one that a failed POST may have left, or one for another node. Such an object is deleted first.
+    if (written?.annotations === undefined || written.node !== nodeOf(this.#render(effect))) {
       const removed = await this.#removeWritten(effect.service)
       return removed.done ? this.#create(effect) : removed
     }
@@ -189,7 +193,7 @@ export class ServiceStatuses<Write extends AboutService> {
       this.#written.set(effect.service, { name, annotations: undefined, status: undefined }) // the next write removes it first
       return refuse('Unavailable', answer.message)
     }
-    const written = { name, annotations: annotationsOf(wanted), status: undefined }
+    const written = { name, node: nodeOf(wanted), annotations: annotationsOf(wanted), status: undefined }
     this.#written.set(effect.service, written)
     this.#protect(effect, written, answer.body)
     return this.#setStatus(effect, written)

@@ -29,6 +29,8 @@ export const OLDER_RELEASES: readonly string[] = Object.values(RELEASES).filter(
 export const RELEASES_WITHOUT_MOVES = [RELEASES['0.5'], RELEASES['0.6']]
 /** This release's AddressClaims lack the annotation that records what their Services have requested. */
 export const RELEASE_WITHOUT_REQUESTS = RELEASES['0.12']
+/** In this release, the ServiceL2Status of a stand-in names its own node. */
+export const RELEASE_WITH_STAND_IN_STATUS = RELEASES['0.14']
 export const RELEASE_WITHOUT_GATEWAYS = RELEASES['0.4']
 /** This release numbers the prefix-list rules in the configuration that it prints for FRR. */
 export const RELEASE_WITH_NUMBERED_RULES = RELEASES['0.12']

@@ -31,6 +31,17 @@ test.each<[string, Partial<OwnerChange>, Partial<OwnerChange>, number, string | 
   expect(effects.at(-1)).toMatchObject({ do: 'write-l2-status', lastMove })
 })
 
+test('the status follows the node that gets the traffic, while this node goes on answering', () => {
+  const { main, web, effects } = serving()
+  const change = { address: VIP, service: web.key, owner: 'n1', because: 'Vacant', member: undefined, before: undefined } as const
+  main.receive({ type: 'owners', changes: [change] })
+  main.receive({ type: 'answering', addresses: new Map([[VIP, ['eth0']]]) })
+  for (const standsInFor of ['n2', 'n3', undefined]) {
+    main.receive({ type: 'owners', changes: [{ ...change, standsInFor }] })
+    expect(effects.at(-1)).toMatchObject({ do: 'write-l2-status', node: 'n1', standsInFor })
+  }
+})
+
 test.each(['services', 'endpoints'] as const)(
   'a conflict is not reported after its end, although %s went first',
   async (kind) => {

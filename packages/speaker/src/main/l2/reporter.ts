@@ -85,10 +85,13 @@ export class Reporter {
       const logChange = answers ? logGain : logLoss
       logChange(log, node, change, decisions().get(change.service))
       here.hold(address, answers)
-    } else if (endsStandIn) {
-      logEndOfStandIn(log, change)
+      return
+    }
+    if (endsStandIn) logEndOfStandIn(log, change)
+    else logOtherChange(log, node, change)
+    // This node goes on answering, but its status names the node that gets the traffic, which may have changed.
+    if (wasStandingIn || this.#standingIn.has(address))
       for (const service of here.eligibleServicesAt(address)) statuses.review(service)
-    } else logOtherChange(log, node, change)
   }
 
   #reviewLinks(addresses: Iterable<Ip>): void {

@@ -16,7 +16,7 @@ interface StatusesOptions {
   readonly clock: Clock
   readonly facts: Pick<ClusterFacts, 'services'>
   readonly here: Pick<AnnouncedHere, 'all'>
-  readonly observed: Pick<Observed, 'interfaces' | 'lastMove' | 'conflict'>
+  readonly observed: Pick<Observed, 'interfaces' | 'lastMove' | 'conflict' | 'owner'>
   readonly unanswered: Pick<UnansweredServices, 'text' | 'onChange'>
   readonly nodeReport: NodeReport
   readonly perform: (effect: Effect) => Promise<void>
@@ -51,10 +51,11 @@ export function createStatuses(options: StatusesOptions): Statuses {
   const writeStatus = (service: ServiceKey, interfaces: readonly string[], why: string | undefined): void => {
     const [address] = here.all.get(service) ?? []
     const lastMove = address && observed.lastMove(address)
-    const text = [...interfaces, why, lastMove].join()
+    const standsInFor = address && observed.owner(address)?.standsInFor
+    const text = [...interfaces, why, lastMove, standsInFor].join()
     if (written.get(service) === text) return
     written.set(service, text)
-    void perform({ do: 'write-l2-status', service, node, interfaces, unanswered: why, lastMove })
+    void perform({ do: 'write-l2-status', service, node, interfaces, unanswered: why, lastMove, standsInFor })
   }
 
   const review = (service: ServiceKey): void => {
