@@ -103,7 +103,7 @@ export const INSTALLATION_ROWS: readonly Row[] = [
   {
     name: 'the controller reads its Lease, and cannot renew it',
     is: 'at risk',
-    says: /controller +no controller leads.*does not renew the Lease.*etcd is full/s,
+    says: /controller +no controller leads.*cannot take the free Lease.*etcd is full/s,
     fix: byHand(/^read the reason in its log/, 'a kubelet that serves logs'),
     arrange: (site) => refuseUpdates(site, 'coordination.k8s.io', 'leases'),
   },

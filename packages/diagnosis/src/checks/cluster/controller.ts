@@ -92,6 +92,12 @@ function whyNotLeading({ pod, node, stoppedBy, missing, healthPort }: Controller
   if (node === '')
     return { message: 'it is not scheduled on a node', remedy: `read its events: kubectl -n ${namespace} describe pod ${pod}` }
   if (missing?.length) return describeUnready(missing)
+  // A ready controller can read the Lease, and tries to write it as soon as it is free.
+  if (missing !== undefined)
+    return {
+      message: 'it is ready, but cannot take the free Lease, because the API server refuses or delays its writes',
+      remedy: `read the reason in its log, for example that etcd is full, or that an admission webhook does not answer: kubectl -n ${namespace} logs ${pod}`,
+    }
   return {
     message: 'it does not renew the Lease',
     remedy: `read the reason in its log, for example that etcd is full: kubectl -n ${namespace} logs ${pod}. If that times out, its node ${node} is down. If the log says that it does not reach the API server, ${REACH_API_SERVER}`,
