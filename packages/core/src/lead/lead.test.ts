@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals'
 import fc from 'fast-check'
 import { askWithin, type Lead, mayWrite, startLead, stepLead, writeWithin } from './lead.ts'
-import { LEAD_TIMES, type LeaseView } from './lease.ts'
+import { LEAD_TIMES, type LeaseAnswer, type LeaseView } from './lease.ts'
 import { type Course, hold, type Reign } from './testing/election.ts'
 
 const FIXED = { shortest: 3, longest: 3, alone: 3 }
@@ -195,6 +195,23 @@ describe('step by step', () => {
     expect(mayWrite(stopped, 31)).toBe(false)
     expect(stepLead(leads, { type: 'stop', now: 30, idle: false })[1]).toBeUndefined()
     expect(stepLead(after(lease()), { type: 'stop', now: 30, idle: true })[1]).toBeUndefined()
+  })
+
+  test.each([lease({ holder: '' }), 'absent' as const])('tries to get a free Lease that time out get ever more time', (free) => {
+    let state = startLead('me', LEAD_TIMES, 0)
+    const ask = (answer: LeaseAnswer, took: number) => {
+      const [asking] = stepLead(state, { type: 'tick', now: state.due, dice: 0 })
+      state = stepLead(asking, { type: 'answer', now: state.due + took, dice: 0, answer })[0]
+    }
+    const timeouts = Array.from({ length: 4 }, () => {
+      ask({ lease: free }, 10)
+      const within = askWithin(state)
+      ask({ failure: 'lost' }, within)
+      return within
+    })
+    expect(timeouts).toEqual([1_500, 3_000, 6_000, 6_000])
+    ask({ lease: lease() }, 60_000)
+    expect(askWithin(state)).toBe(1_500)
   })
 
   test('a slow server stretches the Lease, and a calm minute shortens it when what was begun before is over', () => {
