@@ -52,10 +52,10 @@ export interface ReleaseHold {
 export interface GuardState {
   readonly releaseHold: ReleaseHold | undefined
   /**
-   * When each Service was last allowed to lose an address because its delay had ended, by `serviceIdOf`. An entry counts for
+   * What each Service was last allowed to lose because its delay had ended, and when, by `serviceIdOf`. An entry counts for
    * RELEASE_WINDOW_MS.
    */
-  readonly allowed: ReadonlyMap<string, number>
+  readonly allowed: ReadonlyMap<string, { readonly loss: Loss; readonly at: number }>
   /** The Services whose losses are too few for a release hold. They keep their addresses for a delay, in case the next edit gives them back. */
   readonly delayed: ReadonlyMap<ServiceKey, Delay>
   /** The confirmed losses that are not carried out yet, by `fingerprintOf`. Releasing thousands of addresses takes a while. */
@@ -79,10 +79,11 @@ export const INITIAL_GUARD_STATE: GuardState = {
  * operator's confirmation, and when a delay ends.
  */
 export function evaluateLosses(previous: GuardState, losses: Losses, context: LossContext): GuardState {
-  const { noPools, now } = context
+  const { noPools, now, isUndone } = context
 
-  // Carry over what earlier calls have let through.
-  const allowed = new Map([...previous.allowed].filter(([, allowedAt]) => now - allowedAt < RELEASE_WINDOW_MS))
+  // Carry over what earlier calls have let through. A delay may have ended during an outage, in which the edit was undone and nothing was
+  // released. The next loss of that Service must then get a delay of its own.
+  const allowed = new Map([...previous.allowed].filter(([, { loss, at }]) => now - at < RELEASE_WINDOW_MS && !isUndone?.(loss)))
   const confirmedLosses = new Set(
     losses.lost.map(fingerprintOf).filter((fingerprint) => previous.confirmedLosses.has(fingerprint)),
   )
@@ -157,7 +158,7 @@ function delayOrAllow(
     const running = runningDelays.get(service.key)
     const until = running?.service.uid === service.uid ? running.until : now + delayMs
     if (now < until && !allowedBefore.has(serviceIdOf(loss))) delayed.set(service.key, { service, until })
-    else allowed.set(serviceIdOf(loss), now)
+    else allowed.set(serviceIdOf(loss), { loss, at: now })
   }
   return { allowed, delayed }
 }
@@ -185,11 +186,13 @@ export interface LossContext {
   readonly hash: (text: string) => string
   /** How long a small loss is delayed. The default is DELIBERATE_MS (ten seconds). Pass 0 to get the final state at once. */
   readonly delayMs?: number | undefined
+  /** Whether the Service of an earlier loss has those addresses now, and can keep them. */
+  readonly isUndone?: (loss: Loss) => boolean
 }
 
 /** Whether the Service may lose its addresses now: an operator has confirmed the loss, or its delay has recently ended. */
 export function isAllowed({ allowed, confirmedLosses }: GuardState, loss: Loss, now: number): boolean {
-  const at = allowed.get(serviceIdOf(loss))
+  const at = allowed.get(serviceIdOf(loss))?.at
   return confirmedLosses.has(fingerprintOf(loss)) || (at !== undefined && now - at < RELEASE_WINDOW_MS)
 }
 

@@ -63,6 +63,34 @@ function startGuard(
   }
 }
 
+describe('a delay that has ended', () => {
+  function endDelay() {
+    const stage = startGuard([at(1)], { pools: [lanFrom(2)] })
+    const usePool = (view: PoolView) => {
+      stage.index.usePools(configOf([view]))
+      stage.guard.evaluateLosses()
+    }
+    stage.state.now = 10_000
+    stage.guard.evaluateLosses()
+    expect(stage.whyKept(at(1))).toBeUndefined()
+    return { ...stage, usePool }
+  }
+
+  test('does not cover the next mistake, if the first was undone before the release', () => {
+    const { usePool, whyKept } = endDelay()
+    usePool(lan)
+    usePool(lanFrom(2))
+    expect(whyKept(at(1))).toBe('PoolJustGone')
+  })
+
+  test('still counts towards a mass release after the Service has moved', () => {
+    const { guard, usePool, editService } = endDelay()
+    editService(at(2, { name: 's1' }))
+    usePool(lan)
+    expect(guard.state.allowed.size).toBe(1)
+  })
+})
+
 describe('doubts', () => {
   const view = at(1)
   test.each([

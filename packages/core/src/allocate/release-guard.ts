@@ -7,6 +7,7 @@
 import type { Withheld } from '../addresses/decision.ts'
 import type { ServiceKey, ServiceView } from '../facts.ts'
 import { evaluateLosses, type GuardState, INITIAL_GUARD_STATE, isAllowed, type LossContext, whyKept } from './evaluate-losses.ts'
+import { whyNotKeep } from './keep-addresses.ts'
 import { findLoss, findLosses, type Loss, type LossFacts } from './losses.ts'
 import type { Intent } from './plan.ts'
 
@@ -14,7 +15,7 @@ interface GuardOptions extends LossFacts {
   /** The current Services. The guard reads this map again at each evaluation. */
   readonly services: ReadonlyMap<ServiceKey, ServiceView>
   /** Returns the operator's confirmation and the monotonic time, as they are at the moment of the call. */
-  readonly lossContext: () => Omit<LossContext, 'noPools' | 'isStart'>
+  readonly lossContext: () => Omit<LossContext, 'noPools' | 'isStart' | 'isUndone'>
   /** Returns the time in milliseconds since the epoch. */
   readonly wallNow: () => number
   /** Called after each evaluation, even if nothing has changed. `whyWithheld` can cause one, so this may run in the middle of a plan. */
@@ -52,8 +53,15 @@ export class ReleaseGuard {
     // Each evaluation returns a new object, so only the first one sees the initial state.
     const isStart = before === INITIAL_GUARD_STATE
     const losses = findLosses(services.values(), this.#options, wallNow())
-    this.#state = evaluateLosses(before, losses, { ...lossContext(), noPools: index.pools.size === 0, isStart })
+    const isUndone = (loss: Loss) => this.#isUndone(loss)
+    this.#state = evaluateLosses(before, losses, { ...lossContext(), noPools: index.pools.size === 0, isStart, isUndone })
     onEvaluated?.(this.#state, before)
+  }
+
+  #isUndone({ service: { key, uid }, ips }: Loss): boolean {
+    const service = this.#options.services.get(key)
+    if (service?.uid !== uid || !ips.every((ip) => service.ips.includes(ip))) return false
+    return whyNotKeep(service.ips, service, this.#options.index) === undefined
   }
 
   findLoss(service: ServiceView): Loss | undefined {
