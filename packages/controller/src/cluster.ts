@@ -72,11 +72,16 @@ export function connectServer(program: Program, client: ApiClient): Context {
   }
   const onWriteTrouble = (error: string | undefined) => {
     if (error === undefined) log.info('lease can be written again', { op: 'leaderElection', lease: name })
-    else log.warn('cannot renew or take the lease', { op: 'leaderElection', lease: name, error })
+    else log.warn('cannot write the lease', { op: 'leaderElection', lease: name, error })
   }
+  const onTakeTrouble = (error: string | undefined) => {
+    if (error === undefined) log.info('lease can be taken again', { op: 'leaderElection', lease: name })
+    else log.warn('cannot take the free lease', { op: 'leaderElection', lease: name, error, remedy: FREE_LEASE_REMEDY })
+  }
+  const leaseOptions = { namespace, name, wallNow: localNow, onTrouble, onWriteTrouble, onTakeTrouble }
   // A sibling shares the connection but has its own request queue, so a renewal never waits behind the allocator's writes.
   const leader = startLeader({
-    requestLease: leasePort({ client: client.sibling(), namespace, name, wallNow: localNow, onTrouble, onWriteTrouble }),
+    requestLease: leasePort({ ...leaseOptions, client: client.sibling() }),
     me: identity,
     clock,
     random,
@@ -98,6 +103,7 @@ export function connectServer(program: Program, client: ApiClient): Context {
     backsUpServices: flags['backup-annotation'],
     podName: flags['pod-name'] || undefined,
     mayWrite: leader.whyNotWrite,
+    isInTerm: leader.isInTerm,
     writeWithin: leader.writeWithin,
   })
   // The Lease is released only if no write can still be applied, so every effect of `cluster.perform` passes this counter.
@@ -116,3 +122,6 @@ export function connectServer(program: Program, client: ApiClient): Context {
 
 /** Replicas with `--webhook-mode onlywebhook` elect the renewer of certificates by their own Lease, so they never block an allocator. */
 const WEBHOOKS_LEASE = 'clarion-webhooks'
+
+const FREE_LEASE_REMEDY =
+  'check that etcd is not full, and that neither RBAC nor an admission webhook refuses or delays writes to Leases'

@@ -22,7 +22,12 @@ export interface ControllerHost {
   readonly random: () => number
 }
 
-export interface HostContext extends ControllerHost {
+/** A host whose lead may be the election itself, or the one of leader/fresh-lead.ts. */
+interface AnyHost extends Omit<ControllerHost, 'lead'> {
+  readonly lead?: Pick<Election, 'leads'> | undefined
+}
+
+export interface HostContext extends AnyHost {
   readonly lbClass: string | undefined
   readonly leads: () => boolean
   /** Writes a status or an event without waiting for the result. It logs a failure, except a refusal, which the cluster's client logs. */
@@ -31,7 +36,7 @@ export interface HostContext extends ControllerHost {
   readonly isLeftToOthers: () => boolean
 }
 
-export function createContext<Host extends ControllerHost>(flags: ControllerFlags, host: Host): Host & HostContext {
+export function createContext<Host extends AnyHost>(flags: ControllerFlags, host: Host): Host & HostContext {
   const { cluster, client, lead, lasting } = host
   return {
     ...host,

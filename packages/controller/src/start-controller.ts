@@ -18,15 +18,15 @@ export interface Controller extends Pick<Allocator, 'started' | 'decisions'>, St
  * subscribe to its changes in one turn of the event loop, so they miss no change.
  */
 export function startController(flags: ControllerFlags, host: ControllerHost, copy?: KeptConfigAnswer): Controller {
-  const { lead } = host
   // All parts get a lead that also pauses while the watch cache is listed again.
-  const context = createContext(flags, { ...host, ...(lead && { lead: leadOnFreshFacts({ ...host, lead }) }) })
+  const lead = host.lead && leadOnFreshFacts({ ...host, lead: host.lead })
+  const context = createContext(flags, { ...host, lead })
   if (copy !== undefined && 'unread' in copy) host.log.warn('kept configuration not read', { op: 'startup', error: copy.unread })
   const report = createReport(context)
   const config = new ConfigInForce({ ...context, copy })
   const releaseDelayMs = flags['release-delay-seconds'] * 1_000
   const allocator = startAllocator({ ...context, config, report, releaseDelayMs, hash: (text) => hash('sha256', text) })
-  const status = startStatus(context, { config, allocator, report })
+  const status = startStatus(context, { lead, config, allocator, report })
   return {
     started: allocator.started,
     decisions: allocator.decisions,

@@ -45,7 +45,7 @@ beforeEach(() => {
     clock,
     refusals: new Refusals({ clock, random: () => 0, log() {} }),
     wallNow,
-    leads: () => leads,
+    mayAssign: () => leads,
     isHeld: () => isHeld,
     perform: async ({ address }: EndCooldown) => {
       ended.push(address)

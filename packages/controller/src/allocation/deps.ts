@@ -3,7 +3,7 @@ import type { Cluster, ObjectFault } from '@clarion/cluster'
 import type { AddressIndex, Decision, Effect, Outcome, ReleaseGuard, ServiceKey } from '@clarion/core'
 import type { Clock } from '@clarion/program'
 import type { ConfigInForce, ConfigVerdict } from '../configuration/in-force.ts'
-import type { LeaderView } from '../leader/leader.ts'
+import type { FreshLead } from '../leader/fresh-lead.ts'
 import { createClaimCompletion } from './complete-claims.ts'
 import { createCooldownTimer } from './cooldown-timer.ts'
 import { createEffectRunner, type EffectRunner } from './effect-runner.ts'
@@ -26,7 +26,7 @@ export interface AllocatorOptions {
   /** How long a Service keeps an address after an edit of the configuration has taken it away. */
   readonly releaseDelayMs?: number | undefined
   /** The leader election. Without one, as with a folder of manifests, this controller may always write. */
-  readonly lead?: LeaderView | undefined
+  readonly lead?: FreshLead | undefined
   readonly report: AllocatorReport
 }
 
@@ -45,6 +45,8 @@ export interface AllocatorReport extends GuardReport, OthersReport, ReservingRep
 export interface Loop extends AllocatorOptions {
   readonly index: AddressIndex
   readonly leads: () => boolean
+  /** Whether this controller leads, and its configuration is current. */
+  readonly mayAssign: () => boolean
   /** Puts these Services into the work queue. */
   readonly mark: (keys: Iterable<ServiceKey>) => void
   readonly markAll: () => void

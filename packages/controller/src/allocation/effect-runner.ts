@@ -8,7 +8,7 @@ export interface EffectRunnerOptions {
   readonly cluster: Pick<Cluster, 'facts' | 'perform'>
   readonly index: AddressIndex
   readonly otherAllocator: Pick<ForeignWrites, 'note'>
-  readonly leads: () => boolean
+  readonly mayAssign: () => boolean
   readonly isStopped: () => boolean
   readonly report: { writeFailed(effect: Effect, why: string, message: string): void }
   /** Is called when an address has become free or shareable, so that pending Services are planned again. */
@@ -17,7 +17,7 @@ export interface EffectRunnerOptions {
 
 export interface EffectRunner {
   perform(effect: Effect): Promise<Outcome>
-  /** Stops at the first write that fails, and returns it. Returns `stopped` if this controller has lost the lead or is shutting down. */
+  /** Stops at the first write that fails, and returns it. Returns `stopped` if this controller may no longer assign, or is shutting down. */
   performAll(
     key: ServiceKey,
     effects: readonly Effect[],
@@ -28,7 +28,7 @@ export function createEffectRunner({
   cluster,
   index,
   otherAllocator,
-  leads,
+  mayAssign,
   isStopped,
   report,
   freed,
@@ -59,7 +59,7 @@ export function createEffectRunner({
     async performAll(key, effects) {
       for (const effect of effects) {
         if (isStopped()) return 'stopped'
-        if (!leads()) {
+        if (!mayAssign()) {
           index.noteUndone(key) // The Service's events were not recorded, so its next plan must include them again.
           return 'stopped'
         }

@@ -42,6 +42,8 @@ export interface ReservingOptions {
   /** Returns the milliseconds since the epoch. */
   readonly wallNow: () => number
   readonly leads: () => boolean
+  /** A status can contain a choice of addresses, so all statuses wait for this. */
+  readonly mayAssign: () => boolean
   readonly perform: (effect: Effect) => Promise<Outcome>
   readonly report: ReservingReport
   /** Is called when a reservation has chosen its addresses, because pending Services may wait for them. */
@@ -61,7 +63,7 @@ export interface Reserving {
 }
 
 export function createReserving(options: ReservingOptions): Reserving {
-  const { facts, index, clock, wallNow, leads, perform, report, onChosen, onExpired } = options
+  const { facts, index, clock, wallNow, leads, mayAssign, perform, report, onChosen, onExpired } = options
   // The index keeps the parsed reservations and quotas as its `constraints`.
   const { constraints } = index
   /** The addresses that this controller has chosen for reservations, which count before their status shows them. */
@@ -93,7 +95,7 @@ export function createReserving(options: ReservingOptions): Reserving {
 
   /** Chooses addresses for the reservations that lack some. Returns true if it has, so that the choice is written without delay. */
   const choose = (): boolean => {
-    if (!leads() || !choices.choose(index)) return false
+    if (!mayAssign() || !choices.choose(index)) return false
     useReservations()
     onChosen()
     return true
@@ -129,7 +131,7 @@ export function createReserving(options: ReservingOptions): Reserving {
   const writeStatuses = () => {
     cancelBatch?.()
     cancelBatch = undefined
-    if (!leads()) return
+    if (!mayAssign()) return
     choose()
     const now = wallNow()
     const openChoices = chooseAddresses(index)

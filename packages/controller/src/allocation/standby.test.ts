@@ -15,7 +15,8 @@ async function stage(leadsAtFirst: boolean) {
   const held: (number | undefined)[] = []
   const counts: boolean[] = []
   let leads = leadsAtFirst
-  let listener: (leads: boolean) => void = () => {}
+  let listener: (leads: boolean, isNewLead: boolean) => void = () => {}
+  let resume = () => {}
   const allocator = startAllocator({
     config: new ConfigInForce({ cluster, clock }),
     cluster,
@@ -28,7 +29,10 @@ async function stage(leadsAtFirst: boolean) {
       leads: () => leads,
       onChange: (told) => {
         listener = told
-        return () => {}
+      },
+      mayAssign: () => leads,
+      onMayAssign: (told) => {
+        resume = told
       },
     },
     report: {
@@ -51,7 +55,8 @@ async function stage(leadsAtFirst: boolean) {
   }
   const setLeads = async (now: boolean) => {
     leads = now
-    listener(now)
+    listener(now, now)
+    if (now) resume()
     await clock.pass(0)
   }
   await clock.pass(0)

@@ -37,7 +37,7 @@ async function stage(
   const written: ConfigObjects[] = []
   const listed: (readonly string[])[] = []
   const told: KeptConfig[] = []
-  const now = { leads: true, health, isUnread, isLeftToOthers: false, onLead(_: boolean) {} }
+  const now = { leads: true, health, isUnread, isLeftToOthers: false, onLead(_isLeading: boolean, _isNewLead: boolean) {} }
   const keptConfig = async () => (now.isUnread ? { unread: 'away' } : { objects: former })
   const keeping = new ConfigInForce({
     cluster: { ...cluster, facts: cluster.facts, health: () => now.health, keptConfig },
@@ -46,7 +46,6 @@ async function stage(
       leads: () => now.leads,
       onChange(listener) {
         now.onLead = listener
-        return () => {}
       },
     },
     copy: await keptConfig(),
@@ -145,7 +144,19 @@ test('a standby writes nothing; a new leader writes again', async () => {
   await become(NEW)
   expect(written).toEqual([OLD])
   now.leads = true
-  now.onLead(true)
+  now.onLead(true, true)
+  await clock.pass(2_000)
+  expect(written).toEqual([OLD, NEW])
+})
+
+test('after a late renewal the leader writes the copy only if it has changed meanwhile', async () => {
+  const { clock, written, now, become } = await stage(OLD)
+  now.onLead(true, false)
+  await clock.pass(2_000)
+  now.leads = false
+  await become(NEW)
+  now.leads = true
+  now.onLead(true, false)
   await clock.pass(2_000)
   expect(written).toEqual([OLD, NEW])
 })
@@ -167,7 +178,7 @@ test('a new leader keeps the last valid BGP objects that it saw as a standby', a
   await become(ROUTED)
   await become(MISTYPED)
   now.leads = true
-  now.onLead(true)
+  now.onLead(true, true)
   await clock.pass(2_000)
   expect(written).toEqual([OLD, ROUTED])
 })

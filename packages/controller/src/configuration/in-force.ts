@@ -36,7 +36,7 @@ import {
 import { cidrText, type Ip } from '@clarion/inet'
 import { type ConfigKeeper, createConfigKeeper } from '@clarion/kube'
 import type { Clock } from '@clarion/program'
-import type { LeaderView } from '../leader/leader.ts'
+import type { FreshLead } from '../leader/fresh-lead.ts'
 
 /** The kept copy is written so long after a change. That merges a burst, and by then the allocator knows whether it holds a release. */
 const GATHER_MS = 1_000
@@ -59,7 +59,7 @@ interface ConfigInForceOptions {
   /** Its watch cache must be synced. */
   readonly cluster: Cluster
   readonly clock: Clock
-  readonly lead?: LeaderView | undefined
+  readonly lead?: Pick<FreshLead, 'leads' | 'onChange'> | undefined
   /** The kept copy, as the controller has read it at its start. */
   readonly copy?: KeptConfigAnswer | undefined
   /** Performs the writes to the ConfigMap. Without this function nothing is written. */
@@ -100,6 +100,8 @@ export class ConfigInForce {
   #overlapping = new Set<ServiceKey>()
   #wasLeftToOthers: boolean | undefined
   #isCopyUnread = false
+  /** Whether a write of the kept copy came due while this controller did not lead. */
+  #isCopyUnwritten = false
   #isReleaseHeld = false
   #hasListedPeers = false
   #cancelWrite: (() => void) | undefined
@@ -114,10 +116,10 @@ export class ConfigInForce {
     this.#startFrom(copy)
     this.#listDormantPeers()
     cluster.onChange((changes) => this.#follow(changes))
-    lead?.onChange(() => {
-      this.#hasListedPeers = false
+    lead?.onChange((_, isNewLead) => {
+      if (isNewLead) this.#hasListedPeers = false
       this.#listDormantPeers()
-      this.#writeCopyIn(GATHER_MS)
+      if (isNewLead || this.#isCopyUnwritten) this.#writeCopyIn(GATHER_MS)
     })
   }
 
@@ -234,8 +236,9 @@ export class ConfigInForce {
     const { taken, bgpFaults } = this.#announcingVerdict
     const hasValidPools = taken !== undefined && objects.pools.length > 0
     if (hasValidPools && bgpFaults.length === 0 && staleKinds(cluster).length === 0) this.#isCopyUnread = false
+    this.#isCopyUnwritten = lead?.leads() === false
     if (this.#isCopyUnread) void this.#readCopyAgain()
-    else if (hasValidPools && !this.#isReleaseHeld && lead?.leads() !== false)
+    else if (hasValidPools && !this.#isReleaseHeld && !this.#isCopyUnwritten)
       perform?.({ do: 'keep-config', objects: { ...objects, bgp: this.#validBgp } })
   }
 

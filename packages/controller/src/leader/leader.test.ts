@@ -76,6 +76,23 @@ test('a release waits for an open renewal', async () => {
   expect([asked.at(-1), lease()?.holder]).toEqual(['a release', ''])
 })
 
+test('a former leader that stops does not release the Lease of its successor', async () => {
+  const { clock, candidate, lease, setAway } = stage()
+  const a = candidate('a')
+  await clock.pass(1_000)
+  setAway('a')
+  const b = candidate('b')
+  await clock.pass(20_000)
+  expect([a.leader.leads(), a.leader.isInTerm(), b.leader.leads()]).toEqual([false, true, true])
+  const stopped = a.leader.stop(async () => {
+    setAway(undefined)
+    return true
+  })
+  await clock.pass(10_000)
+  await stopped
+  expect([lease()?.holder, b.changes, a.leader.isInTerm()]).toEqual(['b', [true], false])
+})
+
 test('the Lease is not released while a write is unanswered', async () => {
   const { clock, candidate, lease } = stage()
   const { leader } = candidate('a')

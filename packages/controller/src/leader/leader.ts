@@ -38,6 +38,8 @@ export interface Leader {
    * Identifies this controller's term as the holder of the Lease. A late renewal keeps the term, unless the Lease was taken or deleted.
    */
   readonly term: () => number
+  /** Whether that term lasts, as far as this controller knows. Unlike `leads()`, it stays true while a renewal is late. */
+  readonly isInTerm: () => boolean
   /** Begins to compete for the Lease. Until then the controller only watches who holds it. */
   join(): void
   /** Calls the listener whenever `leads()` changes, and at once if this controller leads. Returns a function that unsubscribes. */
@@ -56,9 +58,8 @@ export interface Leader {
   stop(settled: () => Promise<boolean>): Promise<void>
 }
 
-/** What the other parts need of the election. Every replica watches the cluster, but only the leader plans and writes assignments. */
-export type LeaderView = Pick<Leader, 'leads' | 'onChange'>
-export type Election = LeaderView & Pick<Leader, 'term' | 'onRestored'>
+/** What the other parts need of the election. Those that write from the watch cache get it through fresh-lead.ts. */
+export type Election = Pick<Leader, 'leads' | 'onChange' | 'term' | 'onRestored'>
 
 export function startLeader({
   requestLease,
@@ -130,6 +131,7 @@ export function startLeader({
     leads,
     // The time from which this controller may write is set once, when it takes the Lease.
     term: () => lead.writesFrom,
+    isInTerm: () => !isStopping && lead.isHolder,
     join: () => step({ type: 'join', now: clock.now() }),
     onChange(listener) {
       listeners.add(listener)

@@ -134,7 +134,7 @@ test('a standby writes nothing; a new leader checks everything', async () => {
   await advance(60_000)
   expect(world.written).toEqual([])
   world.leads = true
-  conditions.lead()
+  conditions.lead(true)
   await advance(9_000)
   expect(world.written.sort()).toEqual(['False shop/s1', 'True shop/s0'])
 })

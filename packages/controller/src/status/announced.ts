@@ -53,8 +53,8 @@ export interface AnnouncedConditions {
   readonly uncovered: Coverages['uncovered']
   /** Counts the advertised Services that no speaker announces. Returns undefined while the speakers' reports are unknown. */
   silent(): number | undefined
-  /** Checks all Services again. A new leader must call it, because it does not know what the former one has written. */
-  lead(): void
+  /** Checks all Services again. It must be called whenever the leadership begins or resumes, because no work is kept without it. */
+  lead(isNewLead: boolean): void
   stop(): void
 }
 
@@ -121,8 +121,8 @@ class ServiceConditions implements AnnouncedConditions {
     for (const key of this.#coverages.use(config, formerOf)) this.#writer.markChanged(key)
   }
 
-  lead(): void {
-    this.#mayRepairBackup = new Set(this.#facts.services.keys())
+  lead(isNewLead: boolean): void {
+    if (isNewLead) this.#mayRepairBackup = new Set(this.#facts.services.keys())
     this.#writer.endPause()
     this.#writer.markAll()
   }

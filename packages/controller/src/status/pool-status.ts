@@ -7,7 +7,7 @@ const BATCH_MS = 500
 
 export interface PoolStatus {
   changed(index: AddressIndex): void
-  /** Forgets what was written. It must be called when the leadership changes, because another controller may have written since. */
+  /** Forgets what was written. A new leader must call it, because another controller may have written since. */
   forget(): void
   stop(): void
 }

@@ -17,7 +17,7 @@ import {
 } from '@clarion/core'
 import { type Clock, type Log, trackFaults } from '@clarion/program'
 import type { AllocatorReport } from '../allocation/deps.ts'
-import type { LeaderView } from '../leader/leader.ts'
+import type { FreshLead } from '../leader/fresh-lead.ts'
 import type { ControllerMetrics } from '../metrics.ts'
 import { HoldWarnings } from './hold-warnings.ts'
 import { createPoolStatus } from './pool-status.ts'
@@ -29,7 +29,7 @@ interface ReportOptions {
   readonly metrics: ControllerMetrics
   readonly clock: Clock
   /** The leader election. A standby only logs and sets metrics, and writes the ConfigurationState when it becomes the leader. */
-  readonly lead?: LeaderView | undefined
+  readonly lead?: Pick<FreshLead, 'leads' | 'onChange'> | undefined
   readonly perform: (effect: Effect) => void
 }
 
@@ -58,6 +58,8 @@ export function createReport({ log, lasting, metrics, clock, lead, perform }: Re
   let kept: string | undefined
   let refusedWrites: ReadonlyMap<ServiceKey, string> | undefined
   let blockedNodes: readonly string[] = []
+  /** Whether one of them has changed while this controller did not lead. */
+  let isUnpublished = false
   const reportRefused = trackFaults<ConfigFault>((fault) =>
     log.error('configuration refused', { ...fieldsOf(fault), event: 'configStale' }),
   )
@@ -71,7 +73,8 @@ export function createReport({ log, lasting, metrics, clock, lead, perform }: Re
    * another allocator, and deleted kinds whose last objects stay in force. Faults of other BGP objects are only warnings.
    */
   const publish = () => {
-    if (!leads() || verdict === undefined) return
+    isUnpublished = !leads()
+    if (isUnpublished || verdict === undefined) return
     const held = releaseHold === undefined ? [] : [`MassReleaseHeld: ${releaseHoldMessage(releaseHold, { isLasting: true })}`]
     const foreign = others === undefined ? [] : [`OtherAllocatorActive: ${othersMessage(others)}`]
     const gone = kept === undefined ? [] : [`ConfigurationKept: ${kept}`]
@@ -107,11 +110,11 @@ export function createReport({ log, lasting, metrics, clock, lead, perform }: Re
   }
 
   metrics.leader.set(Number(leads()))
-  lead?.onChange((isLeading) => {
+  lead?.onChange((isLeading, isNewLead) => {
     log.info(isLeading ? 'leading' : 'standing by', { op: 'leaderElection' })
     metrics.leader.set(Number(isLeading))
-    poolStatus.forget()
-    publish()
+    if (isNewLead) poolStatus.forget()
+    if (isNewLead || isUnpublished) publish()
   })
 
   return {

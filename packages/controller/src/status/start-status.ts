@@ -3,11 +3,13 @@ import { readUnanswered, type ServiceKey } from '@clarion/core'
 import type { Allocator } from '../allocation/allocator.ts'
 import type { ConfigInForce } from '../configuration/in-force.ts'
 import type { HostContext } from '../context.ts'
+import type { FreshLead } from '../leader/fresh-lead.ts'
 import { startAnnounced } from './announced.ts'
 import { RefusedWrites } from './refused-writes.ts'
 import type { Report } from './report.ts'
 
 interface StatusSources {
+  readonly lead: FreshLead | undefined
   readonly config: ConfigInForce
   readonly allocator: Allocator
   readonly report: Report
@@ -19,8 +21,8 @@ export interface Status {
   stop(): void
 }
 
-export function startStatus(context: HostContext, { config, allocator, report }: StatusSources): Status {
-  const { cluster, clock, lead, leads, log, lasting, metrics } = context
+export function startStatus(context: HostContext, { lead, config, allocator, report }: StatusSources): Status {
+  const { cluster, clock, leads, log, lasting, metrics } = context
   // `announced` reconciles the conditions, and everything below feeds it with changes.
   const refused = new RefusedWrites(cluster, clock)
   const announced = startAnnounced({
@@ -37,7 +39,7 @@ export function startStatus(context: HostContext, { config, allocator, report }:
   })
   cluster.onChange(announced.changed)
   allocator.onDecided(announced.decided)
-  lead?.onChange((isLeading) => isLeading && announced.lead())
+  lead?.onChange((isLeading, isNewLead) => isLeading && announced.lead(isNewLead))
   config.onAnnouncing((kept, inForce, formerOf) => {
     report.kept(kept)
     if (inForce !== undefined) announced.use(inForce, formerOf)

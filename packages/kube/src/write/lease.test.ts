@@ -13,6 +13,7 @@ function stage(...answers: readonly ApiAnswer[]) {
   const asked: ApiRequest[] = []
   const onTrouble: (string | undefined)[] = []
   const ofWrites: (string | undefined)[] = []
+  const ofTakes: (string | undefined)[] = []
   const left = [...answers]
   const ask = leasePort({
     client: {
@@ -26,8 +27,9 @@ function stage(...answers: readonly ApiAnswer[]) {
     wallNow: () => NOW,
     onTrouble: (trouble) => onTrouble.push(trouble),
     onWriteTrouble: (trouble) => ofWrites.push(trouble),
+    onTakeTrouble: (trouble) => ofTakes.push(trouble),
   })
-  return { ask, asked, onTrouble, ofWrites }
+  return { ask, asked, onTrouble, ofWrites, ofTakes }
 }
 
 const whole = (spec: Readonly<Record<string, unknown>>): ApiAnswer => ({ ok: true, body: { metadata: METADATA, spec } })
@@ -132,4 +134,15 @@ test('renewals that fail are reported once, although the reads between them work
   expect(ofWrites).toEqual(['database space exceeded'])
   await ask(write, 1)
   expect([ofWrites, onTrouble]).toEqual([['database space exceeded', undefined], []])
+})
+
+test('the tries to take a free Lease are reported, also after other writes have failed', async () => {
+  const timeout = noAnswer('TimedOut', 'no answer')
+  const { ask, ofTakes } = stage(...Array(6).fill(timeout), whole(mine))
+  const take: LeaseRequest = { ...write, do: 'take' }
+  for (const request of [write, write, write, take, take]) await ask(request, 1)
+  expect(ofTakes).toEqual([])
+  await ask(take, 1)
+  await ask(take, 1)
+  expect(ofTakes).toEqual(['no answer', undefined])
 })

@@ -11,6 +11,8 @@ export interface LeaseOptions extends LeasePlace {
   readonly onTrouble: (trouble: string | undefined) => void
   /** Like `onTrouble`, but counts only writes. Reads may work while writes fail, for example when etcd is full. */
   readonly onWriteTrouble?: (trouble: string | undefined) => void
+  /** Like `onWriteTrouble`, for the tries to get a free Lease. Those count only here. */
+  readonly onTakeTrouble?: (trouble: string | undefined) => void
 }
 
 const REPORT_AFTER_FAILURES = 3
@@ -31,16 +33,19 @@ function reportSeries(report: LeaseOptions['onTrouble']): LeaseOptions['onTroubl
   }
 }
 
-export function leasePort({ client, namespace, name, wallNow, onTrouble, onWriteTrouble = () => {} }: LeaseOptions): LeasePort {
+export function leasePort(options: LeaseOptions): LeasePort {
+  const { client, namespace, name, wallNow, onTrouble, onWriteTrouble = () => {}, onTakeTrouble = () => {} } = options
   const leases = `/apis/coordination.k8s.io/v1/namespaces/${namespace}/leases`
   const noteRequest = reportSeries(onTrouble)
   const noteWrite = reportSeries(onWriteTrouble)
+  const noteTake = reportSeries(onTakeTrouble)
   return async (request, within) => {
     const answer = await client.request({ ...toApiRequest(request), within: () => within })
     const result = readAnswer(request, answer)
     const trouble = 'trouble' in result ? result.trouble : undefined
     noteRequest(trouble)
-    if (request.do !== 'read') noteWrite(trouble)
+    if (request.do === 'take' || request.do === 'create') noteTake(trouble)
+    else if (request.do !== 'read') noteWrite(trouble)
     // `lost` is about the response, not the leadership: the request may have taken effect.
     return 'trouble' in result ? { failure: 'lost' } : result
   }

@@ -15,11 +15,11 @@ const ofQuota: Effect = { do: 'write-quota-status', ...about, used: [] }
 const ofReservation: Effect = { do: 'write-reservation-status', ...about, chosen: [], heldBy: undefined, addresses: [] }
 const ofService = (service: string): Effect => ({ do: 'write-l2-status', service, node: 'n1', interfaces: ['eth0'] })
 
-async function stage(writer: string, nodes = 0) {
+async function stage(writer: string, nodes = 0, random = () => 0) {
   const clock = virtualClock()
   const objects = new Map<string, PlainObject>()
   const watches = new Set<WatchRequest>()
-  const server = { version: 0, failure: 0, leads: true, requests: [] as string[] }
+  const server = { version: 0, failure: 0, leads: true, isLate: false, requests: [] as string[] }
   const patch = (path: string, change: unknown) => {
     const metadata = { name: path.split('/').at(-1) ?? '', uid: 'a', resourceVersion: `${++server.version}` }
     const object = mergePatch(mergePatch(objects.get(path) ?? {}, change as PlainObject), { metadata })
@@ -48,9 +48,12 @@ async function stage(writer: string, nodes = 0) {
   patch(QUOTA, { spec: { scope: 'Together', namespaces: ['shop'], ipv4: 1 } })
   patch(RESERVATION, { spec: { mode: 'Exclude', addresses: ['192.0.2.1'] } })
   for (let i = 0; i < nodes; i++) patch(`/api/v1/nodes/n${i}`, {})
-  const mayWrite = () => (server.leads ? undefined : 'it does not lead')
+  const lease = {
+    mayWrite: () => (server.leads && !server.isLate ? undefined : 'it does not lead'),
+    isInTerm: () => server.leads,
+  }
   const kinds = ['Node', 'AddressQuota', 'AddressReservation'] as const
-  const cluster = openApiCluster({ client, kinds, writer, namespace: 'x', clock, random: () => 0, wallNow: () => 0, mayWrite })
+  const cluster = openApiCluster({ client, kinds, writer, namespace: 'x', clock, random, wallNow: () => 0, ...lease })
   await cluster.synced
   /** Returns the methods of the requests in this time. */
   const pass = async (ms: number) => {
@@ -106,6 +109,19 @@ test('a former leader drops its refused report, and does not write it in a later
   expect(await pass(20_000)).toEqual([])
   server.leads = true
   expect(await pass(20_000)).toEqual([])
+})
+
+test('a leader whose renewal is late keeps its failed report, and repairs what is overwritten meanwhile', async () => {
+  const { cluster, server, objects, patch, pass } = await stage('controller', 0, () => 0.5)
+  await cluster.perform(ofReservation)
+  server.failure = 503
+  server.isLate = true
+  await cluster.perform(ofQuota)
+  patch(RESERVATION, { status: null })
+  await pass(5_000)
+  Object.assign(server, { failure: 0, isLate: false })
+  await pass(10_000)
+  expect([objects.get(QUOTA), objects.get(RESERVATION)]).toMatchObject([{ status: { conditions } }, { status: { conditions } }])
 })
 
 test.each([

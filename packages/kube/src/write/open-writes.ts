@@ -36,6 +36,8 @@ export interface WriterOptions {
    * Unavailable.
    */
   readonly mayWrite?: (() => string | undefined) | undefined
+  /** Whether our term as the leader lasts, although a late renewal may keep us from writing. Failed reports are retried for so long. */
+  readonly isInTerm?: (() => boolean) | undefined
   /** Returns the timeout of a write that needs the Lease, in milliseconds. The client caps it, and tells the API server too. */
   readonly writeWithin?: (() => number) | undefined
 }
@@ -67,7 +69,8 @@ interface Writes {
 }
 
 export function openWrites(options: WriterOptions, { facts, clock, random, wallNow, log }: WriterContext): Writes {
-  const { client, writer, namespace, podName, mayWrite = () => undefined, writeWithin, backsUpServices = true } = options
+  const { client, writer, namespace, podName, backsUpServices = true } = options
+  const { mayWrite = () => undefined, isInTerm = () => true, writeWithin } = options
   const owner = new Owner(client, namespace, podName)
   const hash = (text: string) => createHash('sha256').update(text).digest('hex')
   const instance = podName ?? writer
@@ -99,7 +102,7 @@ export function openWrites(options: WriterOptions, { facts, clock, random, wallN
       follower,
       { path: pathOf(kind, namespace), query },
       (otherWriter) => events.record(overwrittenEvent(`the status of ${kind} objects by ${writer}`, otherWriter)),
-      () => mayWrite() === undefined,
+      isInTerm,
     )
   const restorers = {
     state: openRestorer('ConfigurationState', { fieldSelector: `metadata.name=${writer}` }),
@@ -130,6 +133,7 @@ export function openWrites(options: WriterOptions, { facts, clock, random, wallN
     backsUpServices,
     wallNow,
     mayWrite,
+    isInTerm,
     writeWithin,
   }
 

@@ -38,11 +38,11 @@ import { cacheAnswer, type WriteDeps, writeWithLease } from './write-deps.ts'
  * the watch reports them. The "reports", such as status objects, go through a queue that retries them.
  */
 export async function perform(effect: Effect, deps: WriteDeps): Promise<Outcome> {
-  // A former leader, for which `mayWrite` returns a message, drops its reports, because the next leader writes all of them again.
+  // A former leader drops its reports, because the next leader writes all of them again. One whose renewal is only late keeps them.
   const report = (object: string, overrides?: Partial<Report>): Report => ({
     object,
     effect: effect.do,
-    isWanted: () => deps.mayWrite() === undefined,
+    isWanted: deps.isInTerm,
     ...overrides,
   })
   switch (effect.do) {

@@ -34,6 +34,8 @@ export interface WriteDeps {
   readonly wallNow: () => number
   /** Called just before a write that needs the Lease. If it returns a message, the write is not sent. */
   readonly mayWrite: () => string | undefined
+  /** Whether our term as the leader lasts, although a late renewal may keep us from writing. */
+  readonly isInTerm: () => boolean
   /** Returns the timeout of a write that needs the Lease, in milliseconds. */
   readonly writeWithin: (() => number) | undefined
 }
