@@ -30,10 +30,16 @@ function judgeAssignment({ cluster, operator }: World, before: PlainObject | und
   if (ip === formerIp) return []
   const mayLoseIp = !isLoadBalancer(after) || (isOfTeam(after) && operator.isConfirming)
   if (formerIp !== undefined && !mayLoseIp) return [`IpChanged: ${name} from ${formerIp} to ${ip}`]
+  if (isExcluded(cluster, ip)) return [`ExcludedIpAssigned: ${ip} for ${name}`]
   const holders = cluster.admin.all('Service').filter((service) => ip !== undefined && externalIpOf(service) === ip)
   const mayShare = holders.every((service) => annotationOf(service, SHARING_KEY) !== undefined)
   return holders.length > 1 && !mayShare ? [`IpDoubled: ${ip} for ${holders.map(nameOf)}`] : []
 }
+
+const isExcluded = ({ admin }: SimApiCluster, ip: string | undefined): boolean =>
+  admin
+    .all('AddressReservation')
+    .some(({ spec }) => at(spec, 'mode') === 'Exclude' && listAt(spec, 'addresses').includes(`${ip}/32`))
 
 export const isMarked = (pod: PlainObject): boolean =>
   listAt(pod, 'status', 'conditions').some((condition) => textAt(condition, 'status') === 'False')
@@ -44,6 +50,12 @@ export function judgeMarks(faults: readonly FaultName[], marks: number): readonl
   if (faults.includes('node-death-unwatched') && marks > 0)
     return ['MarkedFromStaleFacts: the watch of EndpointSlices was broken']
   return []
+}
+
+/** Slow writes are no outage, so each Service has its IP before they end. */
+export function judgeSlowAdmission({ cluster }: World): readonly Breach[] {
+  const waiting = cluster.admin.all('Service').filter((service) => isLoadBalancer(service) && externalIpOf(service) === undefined)
+  return waiting.map((service) => `NoIpAtSlowAdmission: ${nameOf(service)}`)
 }
 
 export function judgeLoad(faults: readonly FaultName[], load: Load): readonly Breach[] {
@@ -62,6 +74,7 @@ export function judgeState(world: World): readonly Breach[] {
     ...services.flatMap(judgeService),
     ...judgeClaims(world, services),
     ...judgeHold(world),
+    ...judgeReservations(world),
     ...judgeLayer2(world, services),
     ...(world.hasBgp ? judgeBgp(world, services) : []),
   ]
@@ -98,6 +111,12 @@ function judgeHold({ operator }: World): readonly Breach[] {
   if (stranded.length === 0) return isAsked ? ['NeedlessHold: all IPs are in their pools'] : []
   if (operator.isConfirming) return [`NotReleased: ${stranded}`]
   return isAsked ? [] : [`HoldNotReported: ${stranded}`]
+}
+
+function judgeReservations({ cluster }: World): readonly Breach[] {
+  const isReady = (reservation: PlainObject) =>
+    listAt(reservation, 'status', 'conditions').some((entry) => at(entry, 'type') === 'Ready' && at(entry, 'status') === 'True')
+  return cluster.admin.all('AddressReservation').flatMap((one) => (isReady(one) ? [] : `ReservationNotReady: ${nameOf(one)}`))
 }
 
 function judgeLayer2({ cluster, programs }: World, services: readonly PlainObject[]): readonly Breach[] {

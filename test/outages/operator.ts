@@ -1,9 +1,14 @@
 /**
- * The people of a cluster: they create, change and delete Services, roll out pods, and edit pools. There are three groups of Services:
+ * The people of a cluster: they create, change and delete Services, roll out pods, and edit pools. These are the Services:
  *
  *     web-N     come and go in the pool `lan`. Every third one may share its IP, and the first three request the same IP
  *     team-N    stay in the pool `team`. They are enough for a hold when that pool is renumbered
- *     guest-N   each come with a pool of their own, which a controller with stale facts would not know
+ *     guest-N   each come with a pool of their own, which a controller with stale facts would not know. Every second one also has a
+ *               reservation, whose IP the controller chooses
+ *     solo      stays in the pool `solo`. It is alone there, so an edit of that pool only delays the release of its IP
+ *     late-N    each come just after the first IP of their pool was excluded
+ *
+ * The reservations host-N never change, and so neither do their statuses.
  */
 import { isDeepStrictEqual } from 'node:util'
 import { type PlainObject, textAt } from '@clarion/kinds'
@@ -15,9 +20,13 @@ import { annotationOf, externalIpOf, isLoadBalancer, listAt, nameOf } from './ob
 
 export const SHARING_KEY = 'metallb.io/allow-shared-ip'
 const POOL_REQUEST = 'metallb.io/address-pool'
+const RESERVATION_REQUEST = 'clarion.dev/reservation'
 const WEB_SERVICES = 12
 const TEAM_SERVICES = 6
 const TEAM_POOL = `${NAMESPACE}/team`
+const SOLO_POOL = `${NAMESPACE}/solo`
+const SOLO_RANGE = '10.4.0.0/29'
+const HOST_RESERVATIONS = 2
 /** A rollout leaves a Service without ready endpoints for up to so long. */
 const MAX_ROLLOUT_MS = 1_500
 
@@ -28,6 +37,7 @@ export class Operator {
   readonly #dice: Dice
   #rangesUsed = 0
   #guests = 0
+  #latecomers = 0
 
   constructor(cluster: SimApiCluster, dice: Dice) {
     this.#cluster = cluster
@@ -44,6 +54,8 @@ export class Operator {
     this.#addPool('lan', `10.1.0.1-10.1.0.${WEB_SERVICES}`, true)
     this.#addPool('door', '10.1.1.1/32')
     this.#addPool('team', this.#takeRange())
+    this.#addPool('solo', SOLO_RANGE)
+    for (let i = 1; i <= HOST_RESERVATIONS; i++) this.#exclude(`host-${i}`, `10.6.0.${i}`)
     admin.create('L2Advertisement', `${NAMESPACE}/all`, { spec: {} })
     if (hasBgp) {
       admin.create('BGPPeer', `${NAMESPACE}/router`, { spec: { myASN: 64_512, peerASN: 64_500, peerAddress: '10.0.0.254' } })
@@ -51,6 +63,7 @@ export class Operator {
     }
     for (let i = 0; i < TEAM_SERVICES; i++) this.#addService(`team-${i}`, { [POOL_REQUEST]: 'team' })
     for (let i = 1; i < WEB_SERVICES - 2; i++) this.#addWebService(i)
+    this.#addService('solo', { [POOL_REQUEST]: 'solo' })
   }
 
   editService(): void {
@@ -60,7 +73,7 @@ export class Operator {
     const edit = pick(['delete', 'delete', 'recreate', 'recreate', 'type', 'type', 'label', 'guest'] as const)
     const key = `shop/web-${index}`
     const service = admin.get('Service', key)
-    if (edit === 'guest') this.#addGuest()
+    if (edit === 'guest') this.addGuest()
     else if (service === undefined) this.#addWebService(index)
     else if (edit === 'label')
       admin.patch('Service', key, { metadata: { labels: { edited: `at-${this.#cluster.server.version}` } } })
@@ -90,6 +103,35 @@ export class Operator {
     else {
       this.isConfirming = true
       this.#confirmRelease()
+    }
+  }
+
+  addGuest(): void {
+    const name = `guest-${++this.#guests}`
+    this.#addPool(name, `10.3.${this.#guests}.1/32`)
+    const hasReservation = this.#guests % 2 === 0
+    if (hasReservation) {
+      const spec = { mode: 'Static', fromPool: { pool: name, ipv4: 1 }, allow: [{ namespaces: ['shop'] }] }
+      this.#cluster.admin.create('AddressReservation', name, { spec })
+    }
+    this.#addService(name, { [hasReservation ? RESERVATION_REQUEST : POOL_REQUEST]: name })
+  }
+
+  /** Takes the range of the pool `solo` away by mistake. Returns the function that undoes this. */
+  mistypePool(): () => void {
+    const setRange = (range: string) => this.#cluster.admin.patch('IPAddressPool', SOLO_POOL, { spec: { addresses: [range] } })
+    setRange('10.4.1.0/29')
+    return () => setRange(SOLO_RANGE)
+  }
+
+  /** Adds a pool of two IPs. Returns the function that excludes the first one, and then creates a Service in that pool. */
+  prepareLatecomer(): () => void {
+    const name = `late-${++this.#latecomers}`
+    const network = `10.5.${this.#latecomers}`
+    this.#addPool(name, `${network}.1-${network}.2`)
+    return () => {
+      this.#exclude(name, `${network}.1`)
+      this.#addService(name, { [POOL_REQUEST]: name })
     }
   }
 
@@ -129,10 +171,8 @@ export class Operator {
     this.#cluster.admin.create('IPAddressPool', `${NAMESPACE}/${name}`, { spec: { addresses: [range], autoAssign } })
   }
 
-  #addGuest(): void {
-    const name = `guest-${++this.#guests}`
-    this.#addPool(name, `10.3.${this.#guests}.1/32`)
-    this.#addService(name, { [POOL_REQUEST]: name })
+  #exclude(name: string, ip: string): void {
+    this.#cluster.admin.create('AddressReservation', name, { spec: { mode: 'Exclude', addresses: [`${ip}/32`] } })
   }
 
   #addWebService(index: number): void {

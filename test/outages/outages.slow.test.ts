@@ -9,7 +9,19 @@ const TIMEOUT_MS = 120_000
 test.each<FaultName>(['etcd-pause', 'leader-stop', 'lost-answers'])(
   'the cluster recovers from three rounds of %s',
   async (fault) => {
-    expect(await playHistory(1, { rounds: [[fault], [fault], [fault]], hasBgp: true, marksPods: false })).toEqual([])
+    expect(await playHistory(1, { rounds: [[fault], [fault], [fault]], replicas: 2, hasBgp: true, marksPods: false })).toEqual([])
+  },
+  TIMEOUT_MS,
+)
+
+test.each<[FaultName, 1 | 2]>([
+  ['controllers-cut-off', 1],
+  ['slow-admission', 1],
+  ['stalled-standby', 2],
+])(
+  'no Service gets a wrong IP or stays without one in two rounds of %s, with %i controllers',
+  async (fault, replicas) => {
+    expect(await playHistory(1, { rounds: [[fault], [fault]], replicas, hasBgp: false, marksPods: false })).toEqual([])
   },
   TIMEOUT_MS,
 )
@@ -17,9 +29,9 @@ test.each<FaultName>(['etcd-pause', 'leader-stop', 'lost-answers'])(
 test(
   "a dead node's pods are marked, but not while a watch is broken",
   async () => {
-    expect(await playHistory(1, { rounds: [['node-death'], ['node-death-unwatched']], hasBgp: false, marksPods: true })).toEqual(
-      [],
-    )
+    expect(
+      await playHistory(1, { rounds: [['node-death'], ['node-death-unwatched']], replicas: 2, hasBgp: false, marksPods: true }),
+    ).toEqual([])
   },
   TIMEOUT_MS,
 )
@@ -30,7 +42,7 @@ test(
     const trace = async (seed: number): Promise<string> => {
       const lines: string[] = []
       const rounds = [['slow-server', 'leader-crash', 'speaker-crash']] as const
-      await playHistory(seed, { rounds, hasBgp: false, marksPods: false }, { trace: (line) => lines.push(line) })
+      await playHistory(seed, { rounds, replicas: 2, hasBgp: false, marksPods: false }, { trace: (line) => lines.push(line) })
       return hash('sha256', lines.join('\n'))
     }
     const first = await trace(1)

@@ -8,8 +8,8 @@ import { parsePath, type Target } from '@clarion/lab/sim/api/paths'
 import type { ServerAnswer, ServerRequest, StoredWrite } from '@clarion/lab/sim/api/server'
 import { dice as seeded } from '@clarion/lab/sim/dice'
 import { createDice, type Dice } from '../edits/draw.ts'
-import { FAULTS, type FaultName, type Load, MAX_FAULT_MS, MAX_ONSET_MS, RANDOM_FAULTS } from './faults.ts'
-import { type Breach, isMarked, judgeLoad, judgeMarks, judgeState, judgeWrite, type World } from './judge.ts'
+import { FAULTS, type FaultName, findLastingMs, type Load, MAX_FAULT_MS, MAX_ONSET_MS, RANDOM_FAULTS } from './faults.ts'
+import { type Breach, isMarked, judgeLoad, judgeMarks, judgeSlowAdmission, judgeState, judgeWrite, type World } from './judge.ts'
 import { Operator } from './operator.ts'
 import { Programs } from './programs.ts'
 
@@ -29,6 +29,8 @@ const LARGE_KINDS: readonly string[] = ['services', 'addressclaims']
 export interface Scenario {
   /** The faults of each round. */
   readonly rounds: readonly (readonly FaultName[])[]
+  /** The number of controllers. */
+  readonly replicas: 1 | 2
   readonly hasBgp: boolean
   /** Three nodes send heartbeats, and the controllers mark the pods of a dead one. Otherwise two nodes only gossip. */
   readonly marksPods: boolean
@@ -43,10 +45,16 @@ export interface Observer {
 
 export function drawScenario(seed: number): Scenario {
   const { pick } = createDice(seeded(seed ^ 0x5eed))
-  const drawFaults = () => [...new Set(Array.from({ length: pick([1, 1, 2, 4]) }, () => pick(RANDOM_FAULTS)))]
-  const hasBgp = seed % 3 === 0
-  if (seed % 10 === 0) return { rounds: [['node-death'], drawFaults(), ['node-death-unwatched']], hasBgp, marksPods: true }
-  return { rounds: Array.from({ length: RANDOM_ROUNDS }, drawFaults), hasBgp, marksPods: false }
+  const cluster = { replicas: seed % 2 === 0 ? 2 : 1, hasBgp: seed % 3 === 0, marksPods: seed % 10 === 0 } as const
+  const possible = RANDOM_FAULTS.filter((name) => cluster.replicas > 1 || name !== 'stalled-standby')
+  const drawFaults = (): readonly FaultName[] => {
+    const faults = new Set(Array.from({ length: pick([1, 1, 2, 4]) }, () => pick(possible)))
+    // A restore could bring the mistyped pool back for good, and its Service would then rightly lose its IP.
+    if (faults.has('controllers-cut-off')) faults.delete('etcd-restore')
+    return [...faults]
+  }
+  if (cluster.marksPods) return { ...cluster, rounds: [['node-death'], drawFaults(), ['node-death-unwatched']] }
+  return { ...cluster, rounds: Array.from({ length: RANDOM_ROUNDS }, drawFaults) }
 }
 
 /** Returns the breaches of the first round that has any, because later rounds would only repeat them. */
@@ -69,6 +77,9 @@ class History {
   readonly #breaches: Breach[] = []
   #load: Record<keyof Load, number> = { lists: 0, largeLists: 0, writes: 0 }
   #marks = 0
+  /** The unchanging statuses that a leader knows it has written, each with the term. A restore makes it forget them. */
+  readonly #writtenStatuses = new Set<string>()
+  #isRestoring = false
   #lastWrite = { at: 0, text: '' }
   #faultsEndedAt = 0
 
@@ -82,12 +93,13 @@ class History {
       nodes: marksPods ? ['n1', 'n2', 'n3'] : ['n1', 'n2'],
       maxPageSize: MAX_PAGE_SIZE,
       onRequest: (program, request) => this.#noteRequest(program, request),
+      onSuccess: (program, request) => this.#noteSuccess(program, request),
       onAnswer: (request, answer) => this.#noteAnswer(request, answer),
       onLine: ({ program, level, msg, fields }) => this.#trace(() => `${program} ${level}: ${msg} ${JSON.stringify(fields)}`),
     })
     const operator = new Operator(cluster, this.#dice)
     operator.install(hasBgp)
-    this.#world = { cluster, operator, hasBgp, programs: new Programs(cluster, marksPods) }
+    this.#world = { cluster, operator, hasBgp, programs: new Programs(cluster, scenario) }
     cluster.server.onWrite((write) => this.#noteStored(write))
   }
 
@@ -114,17 +126,30 @@ class History {
     const dice = this.#dice
     this.#load = { lists: 0, largeLists: 0, writes: 0 }
     this.#marks = 0
+    this.#isRestoring = faults.includes('etcd-restore')
+    if (this.#isRestoring) this.#writtenStatuses.clear()
     operator.isConfirming = false
+    let roundMs = ROUND_MS
     for (const name of faults) {
       const severity = dice.below(100) / 100
       const durationMs = 2_000 + dice.below(MAX_FAULT_MS - 2_000)
       const ownDice = createDice(seeded(dice.below(2 ** 32)))
-      clock.after(dice.below(MAX_ONSET_MS), () => FAULTS[name].inject({ cluster, programs, dice: ownDice, severity, durationMs }))
+      const injection = { cluster, programs, operator, dice: ownDice, severity, durationMs }
+      clock.after(dice.below(MAX_ONSET_MS), () => FAULTS[name].inject(injection))
+      roundMs = Math.max(roundMs, MAX_ONSET_MS + findLastingMs(name, severity))
     }
     for (let i = 0; i < SERVICE_EDITS_PER_ROUND; i++) clock.after(dice.below(ROUND_MS), () => operator.editService())
     for (let i = 0; i < ROLLOUTS_PER_ROUND; i++) clock.after(dice.below(MAX_FAULT_MS), () => operator.rollOut())
-    if (dice.below(3) > 0) clock.after(dice.below(MAX_FAULT_MS), () => operator.editPool())
+    // During a cut another pool is mistyped, and a confirmation of the team's hold would release that pool's IP too.
+    const editsPool = dice.below(3) > 0 && !faults.includes('controllers-cut-off')
+    if (editsPool) clock.after(dice.below(MAX_FAULT_MS), () => operator.editPool())
     await clock.pass(ROUND_MS)
+
+    // Of the server's faults, only slow admission goes on while the round waits for its long faults.
+    const { admissionMs } = cluster.network.faults
+    cluster.network.faults = admissionMs === undefined ? {} : { admissionMs }
+    await clock.pass(roundMs - ROUND_MS)
+    if (admissionMs !== undefined) this.#breaches.push(...judgeSlowAdmission(this.#world))
 
     this.#trace(() => 'the faults end')
     cluster.network.faults = {}
@@ -160,6 +185,15 @@ class History {
     if (method === 'GET' || path.includes('/leases')) return
     this.#load.writes++
     this.#lastWrite = { at: this.#world.cluster.clock.now(), text: `${program} ${method} ${path}` }
+  }
+
+  #noteSuccess(program: string, { method, path }: { method: string; path: string }): void {
+    const [, reservation] = /addressreservations\/(host-\d+)\/status/.exec(path) ?? []
+    if (method === 'GET' || reservation === undefined || this.#isRestoring) return
+    const term = at(this.#world.cluster.server.all('leases')[0], 'spec', 'leaseTransitions')
+    const write = `${reservation} by ${program} in term ${term}`
+    if (this.#writtenStatuses.has(write)) this.#breaches.push(`StatusWrittenAgain: ${write}`)
+    this.#writtenStatuses.add(write)
   }
 
   #noteAnswer(request: ServerRequest, answer: ServerAnswer): void {

@@ -1,4 +1,4 @@
-/** Keeps two controllers and a speaker on each node running, as their Deployment and DaemonSet do. */
+/** Keeps the controllers and a speaker on each node running, as their Deployment and DaemonSet do. */
 import { textAt } from '@clarion/kinds'
 import type { ApiNode, ControllerProcess, SimApiCluster, SpeakerProcess } from '@clarion/lab/sim/api/cluster'
 
@@ -10,30 +10,33 @@ const MARKING_ARGS = {
 /** Heartbeats would take most of the CPU time, and only marking needs them. */
 const PLAIN_ARGS = { controller: [], speaker: ['--fast-failure-detection=false'] }
 
+export const isController = (program: string): boolean => program.startsWith('controller')
+
 export class Programs {
   readonly controllers = new Set<ControllerProcess>()
   readonly speakers = new Map<ApiNode, SpeakerProcess>()
   readonly #cluster: SimApiCluster
   readonly #args: Readonly<Record<'controller' | 'speaker', readonly string[]>>
 
-  constructor(cluster: SimApiCluster, marksPods: boolean) {
+  constructor(cluster: SimApiCluster, { replicas, marksPods }: { readonly replicas: number; readonly marksPods: boolean }) {
     this.#cluster = cluster
     this.#args = marksPods ? MARKING_ARGS : PLAIN_ARGS
-    this.#startController()
-    this.#startController()
+    for (let i = 0; i < replicas; i++) this.#startController()
     for (const node of cluster.nodes) this.#startSpeaker(node)
   }
 
   /** Ends the holder of the Lease, or any controller if it is free. */
   restartLeader(how: 'kill' | 'terminate', downMs: number): void {
-    const { server, clock } = this.#cluster
-    const holder = textAt(server.all('leases')[0], 'spec', 'holderIdentity')
     const running = [...this.controllers]
-    const leader = running.find(({ name }) => name === holder) ?? running[0]
+    const leader = running.find(({ name }) => name === this.findHolder()) ?? running[0]
     if (leader === undefined) return
     leader[how]()
     this.controllers.delete(leader)
-    clock.after(downMs, () => this.#startController())
+    this.#cluster.clock.after(downMs, () => this.#startController())
+  }
+
+  findHolder(): string | undefined {
+    return textAt(this.#cluster.server.all('leases')[0], 'spec', 'holderIdentity')
   }
 
   /** Kills the node's speaker. If the whole node dies, its link is down meanwhile. */

@@ -20,6 +20,7 @@ const MAX_SHOWN = 10 // differences
 /** These faults cause the answers 404 and 409. */
 const SCENARIO: Scenario = {
   rounds: [['node-death'], ['lost-answers', 'lagging-watches', 'leader-stop']],
+  replicas: 2,
   hasBgp: true,
   marksPods: true,
 }

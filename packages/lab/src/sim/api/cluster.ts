@@ -28,7 +28,7 @@ import { SimAdmin } from './admin.ts'
 import { type NetworkOptions, SimApiNetwork } from './network.ts'
 import { type ServerOptions, SimApiServer } from './server.ts'
 
-export interface ApiClusterOptions extends ServerOptions, Pick<NetworkOptions, 'onRequest'> {
+export interface ApiClusterOptions extends ServerOptions, Pick<NetworkOptions, 'onRequest' | 'onSuccess'> {
   readonly seed: number
   /** The names of the nodes. Each has the label `name`, and a pod for its speaker. */
   readonly nodes?: readonly string[]
@@ -78,14 +78,14 @@ export class SimApiCluster {
 
   constructor(options: ApiClusterOptions) {
     const { clock } = this
-    const { seed, nodes = [], onRequest, onLine = () => {} } = options
+    const { seed, nodes = [], onRequest, onSuccess, onLine = () => {} } = options
     const random = dice(seed)
     const lan = memoryLan(clock)
     this.#random = random
     this.#onLine = onLine
     this.#gossip = memoryNetwork({ clock, random })
     this.server = new SimApiServer(clock, options)
-    this.network = new SimApiNetwork({ server: this.server, clock, random, onRequest })
+    this.network = new SimApiNetwork({ server: this.server, clock, random, onRequest, onSuccess })
     this.admin = new SimAdmin(this.server)
     this.nodes = nodes.map((name, i) => {
       const ip = ipOf(`10.0.0.${i + 1}`)

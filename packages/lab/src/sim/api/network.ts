@@ -12,13 +12,15 @@ import { failure, type ServerAnswer, type SimApiServer } from './server.ts'
 /** A healthy server takes up to so long for a request, an answer or a batch of events. */
 const MAX_DELAY_MS = 10
 const BOOKMARK_EVERY_MS = 60_000
-const RESTARTED = noAnswer('Unreachable', 'the server is restarting')
+const UNREACHABLE = noAnswer('Unreachable', 'the connection is refused')
 
 /** How the server misbehaves at present. A chance is from 0 to 1. */
 export interface ServerFaults {
   readonly slow?: { readonly chance: number; readonly maxDelayMs: number }
   /** Until this time etcd answers nothing. Watches still open, because the watch cache serves them. */
   readonly etcdPausedUntil?: number
+  /** Each creation and update waits so long for a webhook that fails open. It is not stored if its client gives up meanwhile. */
+  readonly admissionMs?: number
   readonly throttleChance?: number
   readonly errorChance?: number
   /** A write is stored, but its client gets a 500 or no answer. */
@@ -41,14 +43,20 @@ export interface NetworkOptions {
   readonly random: () => number
   /** Gets each request when it is sent. */
   readonly onRequest?: ((program: string, request: HttpRequest) => void) | undefined
+  /** Gets each request whose success has reached its client. */
+  readonly onSuccess?: ((program: string, request: HttpRequest) => void) | undefined
+}
+
+interface Outage {
+  readonly until: number
+  readonly affects: (program: string) => boolean
 }
 
 export class SimApiNetwork {
   faults: ServerFaults = {}
   readonly watches = new Set<OpenWatch>()
   readonly #options: NetworkOptions
-  #restarts = 0
-  #downUntil = 0
+  readonly #outages: Outage[] = []
 
   constructor(options: NetworkOptions) {
     this.#options = options
@@ -68,37 +76,51 @@ export class SimApiNetwork {
 
   /** Breaks every open request and watch, and refuses connections until the server is back. */
   restart(downMs: number): void {
-    this.#downUntil = this.#options.clock.now() + downMs
-    this.#restarts++
-    for (const watch of this.watches) watch.end('broken')
+    this.cutOff(() => true, downMs)
+  }
+
+  /** Does the same to some programs only, while the others are still served. */
+  cutOff(affects: Outage['affects'], downMs: number): void {
+    this.#outages.push({ until: this.#options.clock.now() + downMs, affects })
+    for (const watch of this.watches) if (affects(watch.program)) watch.end('broken')
   }
 
   /**
    * Carries a request to the server and its answer back, each after a delay. A watch, which is recognised by its idle timeout
-   * `watchIdleTimeoutMs`, is served without etcd. A restart in between fails the request, even if its write was stored.
+   * `watchIdleTimeoutMs`, is served without etcd. An outage in between fails the request, even if its write was stored.
    */
   #send(program: string, request: HttpRequest): Promise<HttpAnswer | ApiFailure> {
-    const { clock, onRequest } = this.#options
+    const { clock, onRequest, onSuccess } = this.#options
     const { promise, resolve } = Promise.withResolvers<HttpAnswer | ApiFailure>()
-    const restartsBefore = this.#restarts
-    const wasDown = clock.now() < this.#downUntil
-    const isCut = (): boolean => wasDown || this.#restarts !== restartsBefore
-    const reply = (answer: ServerAnswer): void => this.#afterDelay(() => resolve(isCut() ? RESTARTED : toHttp(answer)))
+    const sentAt = clock.now()
+    const isCut = (): boolean => this.#outages.some(({ until, affects }) => sentAt < until && affects(program))
+    const reply = (answer: ServerAnswer): void =>
+      this.#afterDelay(() => {
+        if (isCut()) return resolve(UNREACHABLE)
+        if (answer.status < 300 && !request.signal.aborted) onSuccess?.(program, request)
+        resolve(toHttp(answer))
+      })
 
     const reachEtcd = (): void => {
       const { etcdPausedUntil = 0 } = this.faults
       if (clock.now() < etcdPausedUntil) clock.after(etcdPausedUntil - clock.now() + this.#drawDelay(), reachEtcd)
-      else if (isCut()) resolve(RESTARTED)
+      else if (isCut()) resolve(UNREACHABLE)
       else this.#store(request, reply)
+    }
+
+    const admit = (): void => {
+      const { admissionMs } = this.faults
+      if (admissionMs === undefined || request.method === 'GET' || request.method === 'DELETE') reachEtcd()
+      else clock.after(admissionMs, () => request.signal.aborted || reachEtcd())
     }
 
     onRequest?.(program, request)
     request.signal.addEventListener('abort', () => resolve(noAnswer('TimedOut', SILENT)))
     this.#afterDelay(() => {
       const refusal = this.#refuse(program, request)
-      if (isCut()) resolve(RESTARTED)
+      if (isCut()) resolve(UNREACHABLE)
       else if (refusal !== undefined) reply(refusal)
-      else if (request.watchIdleTimeoutMs === undefined) reachEtcd()
+      else if (request.watchIdleTimeoutMs === undefined) admit()
       else if (!request.signal.aborted) resolve(httpAnswer(200, this.#openWatch(program, request)))
     })
     return promise
