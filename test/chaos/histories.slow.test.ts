@@ -1,15 +1,27 @@
-/** `npm run test:histories -- --seed N` shrinks a history that fails here, and `-- FILE --log` replays one. */
-import { readdirSync, readFileSync } from 'node:fs'
+/**
+ * `npm run test:histories -- --seed N` shrinks a history that fails here, and `-- FILE --log` replays one.
+ * With SCENARIOS=rewrite in the environment, the timelines are written into the files instead of being compared.
+ */
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { expect, test } from '@jest/globals'
 import { addRollouts, drawHistory, drawUnwellHistory } from './draw.ts'
 import { parseHistory } from './history.ts'
 import { findBreach } from './play.ts'
+import { EventRecorder } from './record-events.ts'
+import { hasTimeline, withTimeline } from './timeline.ts'
 
 const FOLDER = new URL('../scenarios/histories/', import.meta.url)
 const SEEDS = Array.from({ length: 20 }, (_, i) => i + 1)
 
 test.each(readdirSync(FOLDER))('%s keeps the promises', async (file) => {
-  expect(await findBreach(parseHistory(readFileSync(new URL(file, FOLDER), 'utf8')))).toBeUndefined()
+  const path = new URL(file, FOLDER)
+  const text = readFileSync(path, 'utf8')
+  const recorder = hasTimeline(text) ? new EventRecorder() : undefined
+  expect(await findBreach(parseHistory(text), recorder?.open)).toBeUndefined()
+  if (recorder === undefined) return
+  const played = withTimeline(text, recorder.recording)
+  if (process.env.SCENARIOS === 'rewrite') writeFileSync(path, played)
+  else expect(played).toBe(text)
 })
 
 test.each(SEEDS)('the history of seed %i keeps the promises', async (seed) => {
