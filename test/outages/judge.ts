@@ -58,9 +58,9 @@ export function judgeSlowAdmission({ cluster }: World): readonly Breach[] {
   return waiting.map((service) => `NoIpAtSlowAdmission: ${nameOf(service)}`)
 }
 
-export function judgeLoad(faults: readonly FaultName[], load: Load): readonly Breach[] {
+export function judgeLoad({ hasBgp }: World, faults: readonly FaultName[], load: Load): readonly Breach[] {
   return (['lists', 'largeLists', 'writes'] as const).flatMap((measure) => {
-    const bound = findMaxLoad(faults)[measure]
+    const bound = findMaxLoad(faults, hasBgp)[measure]
     return load[measure] > bound ? [`TooMuchLoad: ${load[measure]} ${measure}, and ${bound} are allowed`] : []
   })
 }

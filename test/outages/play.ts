@@ -145,11 +145,14 @@ class History {
     if (editsPool) clock.after(dice.below(MAX_FAULT_MS), () => operator.editPool())
     await clock.pass(ROUND_MS)
 
-    // Of the server's faults, only slow admission goes on while the round waits for its long faults.
+    // Of the server's faults, only slow admission goes on. It outlasts the long faults too, by the time that a recovery may take.
     const { admissionMs } = cluster.network.faults
     cluster.network.faults = admissionMs === undefined ? {} : { admissionMs }
     await clock.pass(roundMs - ROUND_MS)
-    if (admissionMs !== undefined) this.#breaches.push(...judgeSlowAdmission(this.#world))
+    if (admissionMs !== undefined) {
+      await clock.pass(MAX_RECOVERY_MS)
+      this.#breaches.push(...judgeSlowAdmission(this.#world))
+    }
 
     this.#trace(() => 'the faults end')
     cluster.network.faults = {}
@@ -157,7 +160,7 @@ class History {
     this.#breaches.push(...judgeMarks(faults, this.#marks))
     await this.#awaitRecovery()
     this.#trace(() => `load of ${faults}: ${JSON.stringify(this.#load)}`)
-    this.#breaches.push(...judgeLoad(faults, this.#load))
+    this.#breaches.push(...judgeLoad(this.#world, faults, this.#load))
   }
 
   async #awaitRecovery(): Promise<void> {

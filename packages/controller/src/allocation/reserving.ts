@@ -57,6 +57,8 @@ export interface Reserving {
   load(kind: 'reservations' | 'quotas'): void
   /** Schedules an update of the statuses. It must be called when pools or assignments may have changed. */
   changed(): void
+  /** Chooses for the reservations that have come during a pause. Otherwise their Services would be told that they are full. */
+  resume(): void
   /** Forgets what this controller has chosen and written. A new leader must call it, because another one may have written since. */
   forget(): void
   stop(): void
@@ -189,6 +191,9 @@ export function createReserving(options: ReservingOptions): Reserving {
       else changed()
     },
     changed,
+    resume() {
+      if (choose()) writeStatuses()
+    },
     forget() {
       written.clear()
       choices.forget()
