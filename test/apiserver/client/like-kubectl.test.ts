@@ -90,6 +90,12 @@ const REFUSED: Record<string, Row> = {
   'localhost in place of the address': under(intermediate, { names: 'DNS:localhost' }),
   'another name': { ...company, host: 'localhost' },
   'another tls-server-name': { ...company, cluster: { 'tls-server-name': 'a.test' } },
+  'another address as tls-server-name': { ...company, cluster: { 'tls-server-name': '192.0.2.1' } },
+  'a proxy with the certificate of another address': {
+    ...company,
+    ways: ['https'],
+    ofProxy: serverOf(intermediate, { names: 'DNS:localhost' }),
+  },
   'a proxy of another authority': { ...company, ways: ['https'], ofProxy: serverOf(other) },
 }
 

@@ -12,7 +12,7 @@ afterEach(() => {
 })
 
 /** An HTTP/2 server behind a relay. The relay stands for the Service `kubernetes`: connections that it freezes stay open. */
-async function openStage(maxConcurrentStreams = 100, isPatient = false) {
+async function openStage(maxConcurrentStreams = 100, isPatient = false, mayPrompt = true) {
   const pair = selfSigned('localhost', Date.now())
   const server: Http2SecureServer = createSecureServer(
     { ...pair, allowHTTP1: true, settings: { maxConcurrentStreams } },
@@ -38,7 +38,11 @@ async function openStage(maxConcurrentStreams = 100, isPatient = false) {
   }).listen(0, '127.0.0.1')
   await Promise.all([once(server, 'listening'), once(relay, 'listening')])
   const clock: VirtualClock = virtualClock()
-  const credentials = { read: () => stage.login.then(() => ({ headers: {}, tls: { rejectUnauthorized: false } })), forget() {} }
+  const credentials = {
+    read: () => stage.login.then(() => ({ headers: {}, tls: { rejectUnauthorized: false } })),
+    forget() {},
+    mayPrompt,
+  }
   const url = new URL(`https://127.0.0.1:${(relay.address() as AddressInfo).port}`)
   const client = new ApiClient({
     connection: { server: url, credentials, namespace: undefined },
@@ -293,4 +297,13 @@ test.each([
   await stage.clock.pass(180_000)
   login.resolve()
   expect(await answers).toMatchObject([expected, { ok: true }])
+})
+
+test('a pod whose token is read too slowly is not told to look for a prompt', async () => {
+  const stage = await openStage(100, false, false)
+  stage.login = new Promise(() => {})
+  const answer = stage.get('/', () => 5_000)
+  await new Promise(setImmediate)
+  await stage.clock.pass(5_000)
+  expect(await answer).toMatchObject({ reason: 'NoCredentials', message: 'the credentials were not read in time' })
 })

@@ -67,6 +67,7 @@ export function authentication(
     return readLogin({ context, read: await prepareLogin(context, environment) })
   }, now)
   return {
+    mayPrompt: environment.interactive,
     read: () => credentials.read(),
     forget() {
       if (current !== undefined) dropLogin()

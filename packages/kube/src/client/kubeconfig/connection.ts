@@ -33,6 +33,8 @@ export interface Source<T> {
   read(): Promise<T>
   /** Drops the cached value, as after the server has refused it. The next `read` fetches a new one. */
   forget(): void
+  /** A `read` may wait for a person who logs in. */
+  readonly mayPrompt?: boolean | undefined
 }
 
 /** How long `rotating` caches a value. That is short enough, because tokens and CAs rotate hourly or less often. */

@@ -1,6 +1,7 @@
 /** client-node makes the agents for proxies, with hpagent and socks-proxy-agent, and has no way to pass further options to them. */
 import type { Agent } from 'node:http'
 import type { RequestOptions } from 'node:https'
+import { isIP } from 'node:net'
 import { type ConnectionOptions, createSecureContext, getCACertificates, TLSSocket } from 'node:tls'
 import { sharedLookup } from '../shared-lookup.ts'
 import { tlsOptionsInTunnel } from '../tls-options.ts'
@@ -9,6 +10,8 @@ import type { Tls } from './connection.ts'
 interface ProxyAgent extends Agent {
   /** The options for the connection to the API server. They override those of a request. */
   options?: ConnectionOptions
+  /** The proxy's URL, as hpagent reads it for each connection. */
+  proxy?: Pick<URL, 'protocol' | 'hostname' | 'port' | 'username' | 'password'>
   /** The options with which hpagent connects to the proxy. */
   proxyRequestOptions?: RequestOptions & ConnectionOptions
   /** The options with which socks-proxy-agent connects to the proxy. */
@@ -30,11 +33,23 @@ export function adjustProxyAgent(agent: ProxyAgent, proxyUrl: string, server: UR
   }
   agent.options.host = server.hostname // CONNECT needs an IPv6 address in its brackets.
   httpProxyOptions.lookup = sharedLookup
+  keepIpOutOfSni(agent, httpProxyOptions)
   // An HTTPS proxy's certificate may come from the cluster's CA, even if that is an intermediate one (a partial chain). `ca`
   // replaces Node's default CAs, so they are listed too.
   if (proxyUrl.startsWith('https:') && tls.ca !== undefined)
     httpProxyOptions.secureContext ??= createSecureContext({ ca: [...getCACertificates(), tls.ca], allowPartialTrustChain: true })
   return agent
+}
+
+/**
+ * hpagent sends the host of an HTTPS proxy as SNI even if it is an IP, which Node 26 refuses. So the IP moves from the URL into the
+ * option `hostname`, which Node prefers to the URL's host.
+ */
+function keepIpOutOfSni(agent: ProxyAgent, options: RequestOptions): void {
+  if (agent.proxy?.protocol !== 'https:' || isIP(agent.proxy.hostname) === 0) return
+  const { protocol, hostname, port, username, password } = agent.proxy
+  options.hostname = hostname
+  agent.proxy = { protocol, hostname: '', port, username, password }
 }
 
 /**
