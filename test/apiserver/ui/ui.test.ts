@@ -172,9 +172,17 @@ describe('the page', { skip: whyNoLan() ?? whyNoBrowser() ?? false, timeout: 480
     await awaitVerdict(page, 'unknown', /^Not known since .*\d\d:\d\d/, 12_000)
     assert.equal(await page.innerText('.pace'), 'not live')
     assert.equal(await page.locator('.old .card li').count(), 13)
+    const { width = 0, height = 0 } = page.viewportSize() ?? {}
+    await page.setViewportSize({ width, height: 300 })
+    await partOf(page, 'Services').locator('li').last().scrollIntoViewIfNeeded()
+    const [headline, banner] = await Promise.all([page.locator('h1').boundingBox(), page.locator('main > .stale').boundingBox()])
+    assert.deepEqual([Number(headline?.y) < 0, banner?.y], [true, 0], 'the banner stays when the headline has scrolled away')
+    await page.setViewportSize({ width, height })
+    assert.deepEqual(await findBarriers(page), [])
     await cluster.lane.server.start()
     await awaitVerdict(page, 'well', 'All 13 Services are announced', 90_000)
     assert.equal(await page.innerText('.pace'), 'live')
+    assert.equal(await page.locator('.stale').count(), 0)
   })
 
   test('shows a takeover at once, with the outage that a client measured', async (t) => {

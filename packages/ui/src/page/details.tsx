@@ -1,4 +1,4 @@
-import type { VNode } from 'preact'
+import type { ComponentChildren, VNode } from 'preact'
 import { useLayoutEffect, useRef } from 'preact/hooks'
 import { escapeInvisible } from '../format.ts'
 import { type Route, writeRoute } from '../route.ts'
@@ -10,8 +10,8 @@ import { changeRoute, currentRoute } from './navigation.ts'
 import { Pager } from './pager.tsx'
 import { Command, Needs, Rows, ShareButton } from './parts.tsx'
 
-/** A modal dialog that is open while the URL names a subject, such as a Service or a node. */
-export function DetailsOfLocation({ revision }: { revision: number }): VNode {
+/** A modal dialog that is open while the URL names a subject, such as a Service or a node. It covers the page's `banner`, so it repeats it. */
+export function DetailsOfLocation({ revision, banner }: { revision: number; banner: ComponentChildren }): VNode {
   const route = currentRoute()
   const subject = route.subject && `${route.subject.kind} ${route.subject.name}`
   const dialog = useRef<HTMLDialogElement>(null)
@@ -20,6 +20,7 @@ export function DetailsOfLocation({ revision }: { revision: number }): VNode {
   const clearSubject = () => dialog.current?.open || changeRoute({ subject: undefined }, 'replaceState')
   return (
     <dialog ref={dialog} aria-label="Details" closedby="any" onClose={clearSubject}>
+      {banner}
       <button type="button" onClick={() => dialog.current?.close()}>
         Close
       </button>

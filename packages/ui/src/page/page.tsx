@@ -26,6 +26,7 @@ const ICONS = {
 export function Page({ view }: { view: View }): VNode {
   const { revision, cluster, pace, verdict, needs, nodes, routed, reservations, quotas, peers } = view
   const isStale = pace === 'not live'
+  const banner = isStale && <StaleBanner {...verdict} />
   return (
     <>
       <header>
@@ -36,6 +37,7 @@ export function Page({ view }: { view: View }): VNode {
         <ManualLink text="Manual" />
       </header>
       <main>
+        {banner}
         <Headline {...verdict} />
         <div class={isStale ? 'columns old' : 'columns'}>
           <div>
@@ -74,7 +76,7 @@ export function Page({ view }: { view: View }): VNode {
           </div>
         </div>
       </main>
-      <DetailsOfLocation revision={revision} />
+      <DetailsOfLocation revision={revision} banner={banner} />
     </>
   )
 }
@@ -93,8 +95,19 @@ const TableSection = (table: Table): VNode | null =>
     </Section>
   )
 
-function Headline({ level, title, since, more }: Verdict): VNode {
-  const text = escapeInvisible(since === undefined ? title : `${title} ${formatTime(since)}`)
+const writeHeadline = ({ title, since }: Verdict): string =>
+  escapeInvisible(since === undefined ? title : `${title} ${formatTime(since)}`)
+
+/** Stays in sight while the page scrolls, because old tables look just like live ones. */
+const StaleBanner = (verdict: Verdict): VNode => (
+  <p class="stale">
+    <b>Not live.</b> {writeHeadline(verdict)}. This is the last known state.
+  </p>
+)
+
+function Headline(verdict: Verdict): VNode {
+  const { level, more } = verdict
+  const text = writeHeadline(verdict)
   useLayoutEffect(() => {
     document.title = `${TITLE_PREFIXES[level]}${text} · Clarion`
   }, [level, text])
