@@ -46,8 +46,9 @@ describe('an installation from an empty folder', { timeout: 1_200_000 }, () => {
     test(`from ${source}: the command line, its page, the demo, a controller and a speaker on a folder`, async (t) => {
       const folder = user.emptyFolder(source.replace(' ', '-'))
       user.run(folder, 'npm', 'install', '--no-audit', '--no-fund', ...(source === 'git' ? ['--allow-git=all'] : []), make())
-      assert.equal(user.run(folder, 'npx', 'clarion', '--version').trim(), VERSION)
-      const acts = user.run(folder, 'npx', 'clarion', 'demo', '--simulated', '--json').trim().split('\n')
+      const command = join(folder, 'node_modules', '.bin', 'clarion')
+      assert.equal(user.run(folder, command, '--version').trim(), VERSION)
+      const acts = user.run(folder, command, 'demo', '--simulated', '--json').trim().split('\n')
       assert.ok(acts.length > 3)
       for (const act of acts) assert.ok(JSON.parse(act))
       assert.match(user.run(join(folder, 'node_modules', 'clarion'), 'npm', 'run', '-s', 'demo', '--', '--help'), /clarion demo/)
@@ -55,7 +56,6 @@ describe('an installation from an empty folder', { timeout: 1_200_000 }, () => {
       const manifests = user.emptyFolder(`${source.replace(' ', '-')}-manifests`)
       const files = clusterManifests({ nodes: [NODE], addresses: ['192.0.2.128/25'], secret: 'two-and-twenty-letters' })
       for (const [name, text] of files) writeFileSync(join(manifests, name), text)
-      const command = join(folder, 'node_modules', '.bin', 'clarion')
       await assertServesPage(command, manifests, user)
       const common = ['--cluster', `folder:${manifests}`, '--port', '0', '--health-probe-port', '0']
       const controller = start({ name: 'controller', ...user.start, command, args: ['controller', ...common] }, lifetime)

@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process'
-import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { cpSync, globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, test } from '@jest/globals'
@@ -24,4 +24,16 @@ test('`clarion` asks for a build, and on an older Node it ends with the programâ
   } finally {
     rmSync(folder, { recursive: true })
   }
+})
+
+test('no page and no message fetches the package `clarion`, which at npm belongs to another project', () => {
+  const byName = /\b(npx|(npm|pnpm|yarn) (i|install|add|exec|dlx|update))( +-\S+)* +clarion(?![\w./-])/
+  // `npm update --global` replaces a global package by the registry's package of that name.
+  const globally = /\bnpm (i|install) +(-g|--global)\b/
+  const files = globSync(['*.md', 'docs/**/*.md', 'packages/*/src/**/*.ts', '.github/**/*.yaml', 'scripts/release/*.ts'], {
+    cwd: ROOT,
+  })
+  expect(files).toContain('docs/reference/folder-mode.md')
+  const fetches = (text: string) => byName.test(text) || globally.test(text)
+  expect(files.filter((file) => fetches(readFileSync(join(ROOT, file), 'utf8')))).toEqual([])
 })
