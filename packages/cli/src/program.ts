@@ -161,7 +161,8 @@ function addReportCommands({ program, onAnswer, print }: CommandContext): void {
     async (connection, options: CommonOptions & Omit<AddressFilter, 'pools'>, pools) => {
       const list = listAddresses(connection, { ...options, pools })
       const code = list.entries.length < (options.free ?? 0) ? 1 : 0
-      return { value: reportAddresses(list), text: () => renderAddresses(list, options.output), code, isVerbatim: true }
+      const isVerbatim = SHEET_FORMATS.some((format) => format === String(options.output))
+      return { value: reportAddresses(list), text: () => renderAddresses(list, options.output), code, isVerbatim }
     },
     WITH_STATES,
     [...FORMATS, ...SHEET_FORMATS],

@@ -151,6 +151,27 @@ test('owners --watch prints each change once', async () => {
   expect(print()).toBe('')
 })
 
+test('owners --watch prints no IP when speakers fall silent and return, and ends its note with the last of them', async () => {
+  const { follow } = await openStage()
+  const [heard, findEvents] = [(await follow()).feed.report(), trackEvents()]
+  const fromStatuses = heard.owners.map((owner) => ({ ...owner, since: null, because: null, from: 'status' as const }))
+  const print = (...names: string[]) => {
+    const silent = names.map((from) => ({ from, failure: 'late' }))
+    const events = findEvents(
+      { ...heard, silent, owners: names.includes('n1') ? fromStatuses : heard.owners },
+      [],
+      heard.heardAt ?? '',
+    )
+    return events.map((event) => printEvent(event, 'table').replace(/^\S+ +/, '')).join('')
+  }
+  expect(print()).toContain('of shop/web: n1')
+  expect([print('n1'), print('n1', 'n2'), print()]).toEqual([
+    'n1 did not answer: late\n',
+    'n1, n2 did not answer: late\n',
+    'no longer: n1, n2 did not answer: late\n',
+  ])
+})
+
 describe('a lost node', () => {
   test('is the one that is cut off, and what it takes has not moved', async () => {
     const { clock, n1, n2, n3, follow } = await openStage()

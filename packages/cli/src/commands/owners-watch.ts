@@ -96,10 +96,21 @@ export function trackEvents(): (report: SpeakersReport, notes: readonly string[]
     const ended = [...before].flatMap(([key, event]) => (current.has(key) ? [] : (toEndingEvent(event, at) ?? [])))
     const changed = [...current].flatMap(([key, event]) => {
       const previous = before.get(key)
-      return previous !== undefined && describeEvent(previous) === describeEvent(event) ? [] : event
+      return previous !== undefined && essenceOf(previous) === essenceOf(event) ? [] : event
     })
     return [...ended, ...changed]
   }
+}
+
+/**
+ * Returns what must change before an event is printed again. For an owner that is the node and its interfaces. The cause is left out,
+ * because its words change whenever a ServiceL2Status replaces a silent speaker as the source.
+ */
+function essenceOf(event: OwnersEvent): string {
+  if (event.type !== 'address') return describeEvent(event)
+  const essenceOfOwner = (owner: OwnerReport): string =>
+    owner.node === null ? describeOwner(owner) : `${owner.node} ${owner.interfaces.toSorted()}`
+  return event.owners.map(essenceOfOwner).join('\n')
 }
 
 /** Expresses the current state as events. Each key names the event's subject, so that two states can be compared. */
@@ -119,7 +130,9 @@ function stateAsEvents(report: SpeakersReport, clusterNotes: readonly string[], 
   const addNote = (subject: string, note: string) => events.set(`note ${subject}`, { type: 'note', at, note, over: false })
   for (const note of clusterNotes) addNote(note, note)
   // A speaker's note is keyed by the text before its colon. Otherwise each change of its details would report the note as over.
-  for (const note of [...troubles, ...silenceNotes(report.silent), ...report.notes]) addNote(note.replace(/: .*/s, ''), note)
+  for (const note of [...troubles, ...report.notes]) addNote(note.replace(/: .*/s, ''), note)
+  // All silent speakers share one note, which is over when the last of them answers.
+  if (report.silent.length > 0) addNote('silence', silenceNotes(report.silent).join('; '))
   return events
 }
 

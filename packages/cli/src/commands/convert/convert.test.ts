@@ -217,6 +217,8 @@ describe('CiliumLoadBalancerIPPool', () => {
     ],
     ['blocks: [{start: 192.0.2.20}]', { addresses: ['192.0.2.20-192.0.2.20'] }],
     ['cidrs: [{cidr: 192.0.2.0/28}], allowFirstLastIPs: "No"', { addresses: ['192.0.2.1-192.0.2.14'] }],
+    ['cidrs: [{cidr: 192.0.2.0/28}]', { addresses: ['192.0.2.1-192.0.2.14'] }],
+    ['cidrs: [{cidr: 192.0.2.0/28}], allowFirstLastIPs: "Yes"', { addresses: ['192.0.2.0/28'] }],
     ['blocks: [{cidr: 192.0.2.2/31}], allowFirstLastIPs: "No"', { addresses: ['192.0.2.2/31'] }],
     [
       'blocks: [{cidr: 192.0.2.0/28}], serviceSelector: {matchLabels: {io.kubernetes.service.namespace: shop, color: blue}}',

@@ -20,7 +20,7 @@ const pool = z.object({
     blocks: z.array(block).default([]),
     cidrs: z.array(block).default([]),
     disabled: z.boolean().default(false),
-    allowFirstLastIPs: z.enum(['Yes', 'No']).default('Yes'),
+    allowFirstLastIPs: z.enum(['Yes', 'No']).optional(),
     serviceSelector: labelSelector.optional(),
   }),
 })
@@ -34,7 +34,9 @@ export const readCiliumPool = (object: unknown, objectsOfKind: ObjectsOfKind): r
   readPools(pool, object, (data) => convertPool(data, objectsOfKind))
 
 function convertPool({ metadata, spec }: z.output<typeof pool>, objectsOfKind: ObjectsOfKind): readonly ReaderResult[] {
-  const addresses = [...spec.blocks, ...spec.cidrs].map((block) => rangeOf(block, spec.allowFirstLastIPs === 'Yes'))
+  // Only Cilium up to 1.15 has `cidrs`, and it leaves out the first and the last IP by default.
+  const { allowFirstLastIPs = spec.cidrs.length > 0 ? 'No' : 'Yes' } = spec
+  const addresses = [...spec.blocks, ...spec.cidrs].map((block) => rangeOf(block, allowFirstLastIPs === 'Yes'))
   if (addresses.length === 0) return [{ why: 'NoAddresses', message: 'it has no blocks' }]
   const selector = spec.serviceSelector
   const virtualLabels = listVirtualLabels(selector ?? {}).filter((key) => key !== NAMESPACE_LABEL)

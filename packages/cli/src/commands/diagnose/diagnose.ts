@@ -1,5 +1,5 @@
 /** `clarion diagnose` writes a support bundle: an archive of objects and logs, for a helper who has no access to the cluster. */
-import { writeFile } from 'node:fs/promises'
+import { open } from 'node:fs/promises'
 import { promisify } from 'node:util'
 import { gzip } from 'node:zlib'
 import { connectClient, locateInstallation } from '@clarion/diagnosis'
@@ -36,12 +36,25 @@ export async function diagnose(options: DiagnoseOptions): Promise<DiagnoseReport
       ([file, text]): TarEntry => ({ kind: 'file', path: `${name}/${file}`, mode: OWNER_ONLY_MODE, bytes: Buffer.from(text) }),
     )
     const archive = options.archive ?? `${name}.tar.gz`
-    await writeFile(archive, await promisify(gzip)(tar(entries)), { mode: OWNER_ONLY_MODE }).catch((error: unknown) => {
+    await writeForOwner(archive, await promisify(gzip)(tar(entries))).catch((error: unknown) => {
       throw new CommandRefused(`${archive} cannot be written: ${error instanceof Error ? error.message : String(error)}.`)
     })
     return { archive, files: allFiles.map(([file]) => file).sort(), ...gaps }
   } finally {
     client.close()
+  }
+}
+
+/** Writes a file that only its owner may read, even if it exists already. A device or a pipe keeps its mode. */
+async function writeForOwner(path: string, bytes: Uint8Array): Promise<void> {
+  const file = await open(path, 'w', OWNER_ONLY_MODE)
+  try {
+    const stats = await file.stat()
+    // Some file systems have no modes, and refuse the change.
+    if (stats.isFile()) await file.chmod(OWNER_ONLY_MODE).catch(() => {})
+    await file.writeFile(bytes)
+  } finally {
+    await file.close()
   }
 }
 

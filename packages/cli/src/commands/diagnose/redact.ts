@@ -82,10 +82,14 @@ export function redact(value: unknown): unknown {
   )
 }
 
-/** Keeps only the values of annotations that Clarion knows. Other tools store whole objects in theirs, sometimes compressed. */
+/** Matches the prefixes under which Clarion's programs write their reports. */
+const OWN_PREFIX = /^(\w+\.)?clarion\.dev\//
+
+/** Keeps only the values of annotations that Clarion reads or writes. Other tools store whole objects in theirs, sometimes compressed. */
 function redactAnnotations(annotations: PlainObject): unknown {
   const entries = Object.entries(annotations).filter(([name]) => !OMITTED_KEYS.has(name))
-  return Object.fromEntries(entries.map(([name, value]) => [name, isKnownAnnotation(name) ? redact(value) : REDACTED]))
+  const isOurs = (name: string): boolean => OWN_PREFIX.test(name) || isKnownAnnotation(name)
+  return Object.fromEntries(entries.map(([name, value]) => [name, isOurs(name) ? redact(value) : REDACTED]))
 }
 
 const isSecretFlag = (argument: unknown): boolean => typeof argument === 'string' && SECRET_FLAG.test(argument)

@@ -48,7 +48,7 @@ const MAX_ADDRESSES_ON_CARD = 12
 const CARDS_IN_ROW = 3
 const ZONE_LABEL = 'topology.kubernetes.io/zone'
 
-/** While the API server is unreachable, this returns `lastView`, marked as "not live", which the page shows in grey. */
+/** While the API server is unreachable, this returns `lastView`, marked as "not live", which the page shows in grey, below a banner. */
 export function buildView(survey: Survey, lastView: View | undefined, now: number): View {
   const { connection, allocation, speakers } = survey
   const findings = listFindings(survey)

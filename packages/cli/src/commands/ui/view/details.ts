@@ -194,9 +194,7 @@ function describeNode(name: string, { connection, speakers }: Survey): Descripti
   const links = (node?.links ?? []).toSorted((a, b) => Number(a.refused !== null) - Number(b.refused !== null))
   return {
     notes: [
-      ...(connection.facts.nodes.get(name)?.unschedulable
-        ? ['It is cordoned, so it announces only what no other node can.']
-        : []),
+      ...(connection.facts.nodes.get(name)?.unschedulable ? ['It is cordoned.'] : []),
       ...listHealthNotes(node?.health ? [[name, node.health]] : []).map((note) => `${note}.`),
       node?.version ? `Its speaker has version ${node.version}.` : 'This page does not hear its speaker.',
     ],

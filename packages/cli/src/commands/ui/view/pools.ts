@@ -6,9 +6,9 @@ import { countOf, type ListedPool, type PoolRow } from '@clarion/ui'
 import { mapPool } from './address-map.ts'
 import type { Survey } from './survey.ts'
 
-/** The page shows the address map of this many of the most urgent rows. A dual-stack pool has two rows. */
+/** The page shows the address map of this many of the most urgent pools. */
 const URGENT_UNFOLDED = 4
-/** The rows with the most used IPs get a map too, because small, full pools could otherwise take all places. */
+/** The pools with the most used IPs get a map too, because small, full pools could otherwise take all places. */
 const BUSIEST_UNFOLDED = 2
 const NEARLY_FULL_FRACTION = 0.9
 
@@ -19,7 +19,9 @@ export function listPools({ allocation: { pools }, services }: Survey): readonly
   const evaluated = pools.rows.map((row) => ({ row, ...evaluatePool(row, unannounced.get(row.name)?.length ?? 0) }))
   const byUse = evaluated.sort((a, b) => b.row.counts.used - a.row.counts.used)
   const ordered = byUse.toSorted((a, b) => b.urgency - a.urgency)
-  const unfolded = new Set([...ordered.slice(0, URGENT_UNFOLDED), ...byUse.slice(0, BUSIEST_UNFOLDED)].map(({ row }) => row.name))
+  // A dual-stack pool has two rows, and counts once.
+  const namesOf = (rows: typeof evaluated): readonly string[] => [...new Set(rows.map(({ row }) => row.name))]
+  const unfolded = new Set([...namesOf(ordered).slice(0, URGENT_UNFOLDED), ...namesOf(byUse).slice(0, BUSIEST_UNFOLDED)])
   const rowsWithMap = pools.plan.pools.filter(({ view }) => unfolded.has(view.name)).flatMap(mapPool)
   return ordered.map(({ row, warning }) => ({
     ...(rowsWithMap.find(({ name, family }) => name === row.name && family === row.family) ?? row),
