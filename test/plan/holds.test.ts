@@ -49,7 +49,7 @@ describe('labels are no request', () => {
     expect(readCondition(stage)).toMatchObject({
       status: 'True',
       reason: 'Assigned',
-      message: `192.0.2.0 of pool lan, kept: its release is held until the change is undone or an administrator confirms it (MassReleaseHeld): ${cause}`,
+      message: `192.0.2.0 of pool lan, kept: its release is held until the change is undone or an administrator confirms it (MassReleaseHeld): ${cause}. Fix: undo the change of pools, reservations or labels`,
     })
     await stage.apply(SIX.map(labelled('web')))
     expect([listIps(stage), findToken(stage), readCondition(stage)?.message]).toEqual([

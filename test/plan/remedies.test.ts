@@ -144,6 +144,10 @@ const CASES: Readonly<Record<Refusal['why'], readonly Case[] | string>> = {
       [lan(), holder(SHARED, local('a')), web(SHARED, { ...HTTPS, ...local('b') })],
       {
         ...ANOTHER_ADDRESS,
+        'set externalTrafficPolicy: Cluster in it and in shop/holder. Their pods then no longer see the clients’ addresses': [
+          holder(SHARED),
+          web(SHARED, HTTPS),
+        ],
         'select the same pods': [web(SHARED, { ...HTTPS, ...local('a') })],
       },
     ],

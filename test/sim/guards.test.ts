@@ -146,6 +146,11 @@ describe('mass release', () => {
     sim.startController()
     await settle()
     expect([shown(), claimed(), why('a')]).toEqual([allOfThem, [], 'MassReleaseHeld'])
+    // This is also a migration before its first pool, in which a confirmation could only take the IPs away.
+    for (const said of [warned().at(-1)?.message, logged('MassReleaseHeld').at(-1)?.fields.error]) {
+      expect(said).toContain('Fix: create an IPAddressPool')
+      expect(said).not.toMatch(/confirm|address-pool/)
+    }
   })
 
   test('a Service that is deleted, changes its type or requests something else is not held', async () => {

@@ -510,6 +510,12 @@ rules:
       - list
       - watch
   - apiGroups:
+      - networking.k8s.io
+    resources:
+      - networkpolicies
+    verbs:
+      - list
+  - apiGroups:
       - discovery.k8s.io
     resources:
       - endpointslices

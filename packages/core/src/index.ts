@@ -39,7 +39,16 @@ export {
   withMove,
 } from './addresses/restored-claims.ts'
 export { isHeldBy } from './addresses/sharing.ts'
+export {
+  firstPoolRemedy,
+  KEEP_HELD_IPS,
+  overwriterRemedy,
+  overwrittenMessage,
+  readOverwriter,
+  withoutNetBoxRemedy,
+} from './allocate/advice.ts'
 export { ChosenAddresses, chooseAddresses } from './allocate/chosen-addresses.ts'
+export { CILIUM_IPAM } from './allocate/cilium.ts'
 export { type AllDecisions, decideServices } from './allocate/decide-all.ts'
 export {
   CONFIRM_RELEASE,
@@ -301,7 +310,6 @@ export {
   whyUnannouncedInCondition,
   whyUnsentInCondition,
 } from './status/announced-condition.ts'
-export { CILIUM_IPAM } from './status/cilium.ts'
 export { heldByReservation, heldOf, reservationStatusIn } from './status/reservation-status.ts'
 export { findUnmatched, type Unmatched, whyQuotaUnmatched } from './status/unmatched.ts'
 export { describeUnserved, findIpsWithoutEndpoints, type UnservedIp, unservedInCondition } from './status/unserved-ips.ts'

@@ -210,8 +210,11 @@ describe('clarion at an API server', { timeout: 120_000 }, () => {
     const rights = rightsOf(ROLES.filter(({ metadata }) => ['clarion-view', ASK].includes(textAt(metadata, 'name') ?? '')))
     assert.ok(asked.length > 0 && rights.length > 0)
     const written = asked.filter(({ verb }) => verb !== 'get' && verb !== 'list')
-    // `create` is checked together with `get`, without a request of its own. ui/ui.test.ts uses every `watch`.
-    const leftOver = unused(rights, asked).filter((line) => !/to (create pods\/portforward$|watch )/.test(line))
+    // `create` is checked together with `get`, without a request of its own. ui/ui.test.ts uses every `watch`, and
+    // doctor/connection-rows.ts lists NetworkPolicies.
+    const leftOver = unused(rights, asked).filter(
+      (line) => !/to (create pods\/portforward$|watch |list \S*networkpolicies)/.test(line),
+    )
     assert.deepEqual([written, leftOver], [[], []])
     const early = unauthorizedRequests(asked).filter((line) => !line.includes('portforward'))
     assert.ok(early.length > 0 && early.every((line) => /^403 for viewer: (list|get)/.test(line)), early.join('\n'))

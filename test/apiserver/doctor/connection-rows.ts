@@ -72,6 +72,13 @@ const UNREACHABLE: readonly Omit<Row, 'is'>[] = [
     arrange: (site) => addShopBehind(site, 'drop'),
   },
   {
+    name: 'the nodes drop what they should forward, and doctor has only the role clarion-view',
+    from: 'viewer',
+    says: /^(?!.*could not be listed).*connect +default\/shop: .*times out\. Look at the node or the pod network/s,
+    fix: byHand(/^from n\d, connect to port 80 of each pod/, 'a shell on the node'),
+    arrange: (site) => addShopBehind(site, 'drop'),
+  },
+  {
     name: 'only the owner drops what it should forward, and the first aid helps',
     says: /node port 30080 fails on (n\d), and works on n\d and n\d.*first aid, run: kubectl --kubeconfig=\S+ cordon \1\..*connections break/s,
     fix: command(/^as first aid, run: (kubectl .*? cordon n\d)\. /),

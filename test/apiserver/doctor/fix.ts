@@ -2,6 +2,8 @@
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { textAt } from '../../../packages/kinds/src/plain.ts'
+import { EVENTS_AT } from '../support/stage.ts'
 import type { Place, Site } from './site.ts'
 
 const ROOT = join(import.meta.dirname, '../../..')
@@ -50,6 +52,16 @@ export function lookUp(remedy: string): string {
 
 /** Returns the fixes in the output of `doctor`, in their order. */
 export const readFixes = (printed: string): readonly string[] => (printed.match(/(?<=^ +Fix: ).*/gm) ?? []).map(lookUp)
+
+/** Waits for an event of the present Service of this name, and returns its fix. The event must not offer a release too. */
+export async function readFixOfEvent({ stage }: Site, service: string, reason: string): Promise<string> {
+  const uid = textAt(stage.service(service), 'metadata', 'uid')
+  const isIt = (event: unknown) => textAt(event, 'involvedObject', 'uid') === uid && textAt(event, 'reason') === reason
+  const event = await stage.witness.until(`event ${reason} on ${service}`, () => stage.witness.now(EVENTS_AT).find(isIt))
+  const message = textAt(event, 'message') ?? ''
+  assert.doesNotMatch(message, /confirm|address-pool/)
+  return /Fix: (.*)/.exec(message)?.[1] ?? assert.fail(`the event has no fix: ${message}`)
+}
 
 export async function follow(site: Site, fix: Fix, advice: Advice): Promise<void> {
   const [, ...named] =

@@ -7,9 +7,9 @@ import { type PlainObject, textAt } from '../../../packages/kinds/src/plain.ts'
 import { MERGE, METALLB_AT, SERVICES_AT } from '../support/lane.ts'
 import { listOf } from '../support/stage.ts'
 import { byHand, command, edit, type Fix } from './fix.ts'
+import { installBeforeFirstPool, takeOverIps } from './hold-rows.ts'
 import { configure, peerWithRouter, routeFarNetwork, together } from './network.ts'
 import {
-  addExtraPool,
   addShop,
   advertisement,
   EXCLUDED,
@@ -176,9 +176,6 @@ async function setLocalPref(site: Site, localPref: number | null): Promise<void>
 }
 
 /** A migration stops the former load balancer before Clarion gets its pools. */
-const stopFormerBalancer = ({ lan }: Site) =>
-  succeeds('ip', ['-n', lan.node('n2').ns, 'address', 'del', '192.0.2.140/32', 'dev', 'eth0'])
-
 const withPool =
   (spec: PlainObject): Row['arrange'] =>
   async (site) =>
@@ -339,28 +336,9 @@ export const ODD_ROWS: readonly Omit<Row, 'is'>[] = [
     service: 'shop',
     says: /^(?!.*confirm-release).*WARNING +configuration +there is no IPAddressPool/s,
     fix: edit(
-      /^create an IPAddressPool in the namespace metallb-system|^put its addresses into one IPAddressPool$/,
-      async (site) => {
-        stopFormerBalancer(site)
-        await addExtraPool(site, '192.0.2.140/32')
-      },
+      /^create an IPAddressPool in the namespace metallb-system|^put its addresses into one IPAddressPool\b/,
+      takeOverIps,
     ),
-    async arrange(site) {
-      const { stage } = site
-      const removed = [service('web'), ADVERTISEMENT, pool('web', { addresses: ['192.0.2.128/30'] })]
-      await site.deletePod('controller')
-      for (const object of removed) await site.remove(object)
-      await stage.lane.admin('DELETE', '/apis/clarion.dev/v1alpha1/addressclaims')
-      await stage.lane.ask('DELETE', `/api/v1/namespaces/${NAMESPACE}/configmaps/clarion-kept-configuration`)
-      await addShop(site)
-      await stage.setStatus('shop', ['192.0.2.140'])
-      await Promise.all([site.startController(), site.startSpeakers()])
-      ipBatch(site.lan.node('n2').ns, ['address add 192.0.2.140/32 dev eth0'])
-      return async () => {
-        stopFormerBalancer(site)
-        await site.remove(service('shop'))
-        for (const object of removed.toReversed()) await site.restore(object)
-      }
-    },
+    arrange: installBeforeFirstPool,
   },
 ]

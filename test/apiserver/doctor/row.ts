@@ -34,6 +34,8 @@ export interface Row {
   readonly allSay?: RegExp
   /** The first fix that `doctor` prints, which every broken row must have. A healthy row names the advice that advice.ts does not know. */
   readonly fix?: Fix
+  /** The reason of an event of the Service. The row then follows the fix in that event, which must offer no other step. */
+  readonly followsEvent?: string
   arrange(site: Site): Promise<Heal | undefined>
 }
 

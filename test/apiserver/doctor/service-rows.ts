@@ -186,7 +186,9 @@ const ROWS: readonly (Omit<Row, 'is' | 'service'> & Partial<Row>)[] = [
     name: 'the Service requests an IP outside every pool',
     says: /services +default\/shop: no address \(OutsideEveryPool\).*request an address that is in one/s,
     allSay: /no pool offers 192\.0\.2\.200 \(pool web has 192\.0\.2\.128\/30\)/,
-    fix: edit(/^add (\S+) to an IPAddressPool/, (site, added) => setWebPool(site, { addresses: [WEB_RANGE, ...added] })),
+    fix: edit(/^add (\S+) to an IPAddressPool if nothing else uses it/, (site, added) =>
+      setWebPool(site, { addresses: [WEB_RANGE, ...added] }),
+    ),
     async arrange(site) {
       await addShop(site, { loadBalancerIP: '192.0.2.200' })
       return async () => {

@@ -11,7 +11,7 @@ import { eventually } from '@clarion/lab/machine/eventually'
 import { collectAdvice, USUAL_ADVICE } from './advice.ts'
 import { assertAgreement } from './agreement.ts'
 import { assertUnharmed, noteBystanders } from './bystanders.ts'
-import { type Advice, changesCluster, type Fix, follow, readFixes } from './fix.ts'
+import { type Advice, changesCluster, type Fix, follow, readFixes, readFixOfEvent } from './fix.ts'
 import { ADVERTISEMENT } from './healthy-rows.ts'
 import { behindRouter } from './network.ts'
 import { endpoints, type Row, service } from './row.ts'
@@ -114,8 +114,11 @@ export function testRows(rows: readonly Row[], isThorough: boolean): Table {
   }
 
   /** A command or an edit must mend the fault by itself, and harm no other Service. */
-  async function followFirstFix({ service: name = 'web', from: place = 'lan' }: Row, fix: Fix, printed: string): Promise<void> {
-    const [remedy = 'none'] = readFixes(printed)
+  async function followFirstFix(row: Row, fix: Fix, printed: string): Promise<void> {
+    const { service: name = 'web', from: place = 'lan', followsEvent } = row
+    const [ofDoctor = 'none'] = readFixes(printed)
+    assert.match(ofDoctor, fix.words)
+    const remedy = followsEvent === undefined ? ofDoctor : await readFixOfEvent(site, name, followsEvent)
     const advice = { remedy, place, service: name }
     if (!changesCluster(fix)) return followAndRecord(fix, advice)
     const bystanders = await noteBystanders(site, name)

@@ -13,7 +13,7 @@ export const ALL_SERVICES = '/api/v1/services'
 export const POOLS_AT = `${METALLB_AT}/ipaddresspools`
 export const STATES_AT = `${METALLB_AT}/configurationstates`
 export const LEASE_AT = `/apis/coordination.k8s.io/v1/namespaces/${NAMESPACE}/leases/clarion-controller`
-const EVENTS_AT = '/api/v1/namespaces/default/events'
+export const EVENTS_AT = '/api/v1/namespaces/default/events'
 
 export interface Stage {
   readonly lane: ApiServerLane

@@ -4,7 +4,14 @@
  * If that program replaces the IPs, as K3s' ServiceLB does, the controller writes them again with a growing back-off. If it only removes
  * the pool's annotation, as some operators do, the controller gives in, because the Service belongs to that program.
  */
-import { CILIUM_IPAM, type Effect, type RecordEvent, type ServiceKey, type ServiceView, type WriteStatus } from '@clarion/core'
+import {
+  type Effect,
+  overwrittenMessage,
+  type RecordEvent,
+  type ServiceKey,
+  type ServiceView,
+  type WriteStatus,
+} from '@clarion/core'
 import { nameWriter, type Repair, Repairs } from '@clarion/kube'
 import type { Clock } from '@clarion/program'
 
@@ -64,11 +71,7 @@ function findSoleStatusWrite(effects: readonly Effect[]): WriteStatus | undefine
 const writeOf = ({ service, uid, ips, pool }: WriteStatus) => ({ object: service, content: JSON.stringify([uid, ips, pool]) })
 
 export function statusOverwritten({ key, uid, statusWriter = 'another controller' }: ServiceView, what: string): RecordEvent {
-  const [who, remedy] =
-    statusWriter === CILIUM_IPAM.manager
-      ? ['Cilium’s address management (LB IPAM)', CILIUM_IPAM.remedy]
-      : [statusWriter, 'disable it for this Service, or set another spec.loadBalancerClass']
-  const message = `${who} replaces ${what} in the status whenever they are written: ${remedy}`
+  const message = overwrittenMessage(statusWriter, what)
   return { do: 'record-event', service: key, uid, type: 'Warning', reason: 'StatusOverwritten', message }
 }
 

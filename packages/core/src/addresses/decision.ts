@@ -164,8 +164,20 @@ export type Withheld =
   | { readonly why: 'FactsIncomplete' } // some objects cannot be read
   | { readonly why: 'PoolJustGone'; readonly because: string } // a small loss of addresses is delayed, whatever its cause
   // `count` Services would lose their addresses, until an operator confirms the `token`.
-  | { readonly why: 'MassReleaseHeld'; readonly count: number; readonly token: string; readonly because: string }
+  | {
+      readonly why: 'MassReleaseHeld'
+      readonly cause: HoldCause
+      readonly count: number
+      readonly token: string
+      readonly because: string
+    }
   | { readonly why: 'OtherAllocatorActive' }
+
+/**
+ * Why a release is held. With `NoPools` all pools were deleted. With `NoPoolYet` there is no pool either, but the addresses have no
+ * claims, so another load balancer has assigned them.
+ */
+export type HoldCause = 'NoPoolYet' | 'NoPools' | 'OutsidePools'
 
 /** The families of a Service, which its addresses must have. */
 export type IpFamilies = Family | 'dual'

@@ -284,6 +284,7 @@ describe('a Service in a hold', () => {
   test('keeps its addresses', () => {
     expect(one && whyKept(guard, lossOf(one))).toEqual({
       why: 'MassReleaseHeld',
+      cause: 'NoPools',
       count: 9,
       token: guard.releaseHold?.token,
       because: 'so',

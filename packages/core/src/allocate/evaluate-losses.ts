@@ -16,9 +16,10 @@
  * All times here are monotonic milliseconds. release-guard.ts keeps the state, and asks before a Service loses an address.
  */
 
-import type { Withheld } from '../addresses/decision.ts'
+import type { HoldCause, Withheld } from '../addresses/decision.ts'
 import { DELIBERATE_MS, FOLLOW_MS } from '../config/deletion.ts'
 import type { ServiceKey, ServiceView } from '../facts.ts'
+import { KEEP_HELD_IPS } from './advice.ts'
 import type { Loss, Losses } from './losses.ts'
 import { isSaidToBeHeld } from './messages.ts'
 
@@ -37,7 +38,7 @@ const HOLD_STICKS_AFTER_MS = 2 * FOLLOW_MS
 export interface ReleaseHold {
   /** Identifies exactly these losses under exactly these address ranges, so that it cannot confirm another edit. */
   readonly token: string
-  readonly why: 'NoPools' | 'OutsidePools'
+  readonly why: HoldCause
   /** The causes of the losses, worded to follow "because" in a message. */
   readonly because: string
   /** The Services that would lose an address. */
@@ -103,13 +104,18 @@ export function evaluateLosses(previous: GuardState, losses: Losses, context: Lo
 
   const releaseHold: ReleaseHold = {
     token,
-    why: noPools ? 'NoPools' : 'OutsidePools',
+    why: holdCauseOf(pending, context),
     because: [...new Set(pending.map((loss) => loss.because))].sort().join(', or '),
     lost: new Map(pending.map(({ service }) => [service.key, service])),
     assigned: losses.assigned,
     since: isMassRelease ? holdStartTimes(pending, previous.releaseHold, context) : new Map(),
   }
   return { ...carriedOver, releaseHold }
+}
+
+function holdCauseOf(pending: readonly Loss[], { noPools }: LossContext): HoldCause {
+  if (!noPools) return 'OutsidePools'
+  return pending.some(({ claims }) => claims.length > 0) ? 'NoPools' : 'NoPoolYet'
 }
 
 /** Services that have just lost their addresses count too. Otherwise a large edit could pass as a series of small ones. */
@@ -202,17 +208,19 @@ export function whyKept({ releaseHold, delayed }: GuardState, { service, because
   if (protectedService?.uid !== service.uid) return undefined
   // A state has a release hold or delays, never both. PoolJustGone is the reason for every delay, whatever its cause.
   if (releaseHold === undefined) return { why: 'PoolJustGone', because }
-  return { why: 'MassReleaseHeld', count: releaseHold.lost.size, token: releaseHold.token, because }
+  return { why: 'MassReleaseHeld', cause: releaseHold.why, count: releaseHold.lost.size, token: releaseHold.token, because }
 }
 
 /**
  * Explains a release hold to the operator, and how to end it. Set `isLasting` for a text that stays on display. It omits the total number
  * of Services, which is counted only when the losses are evaluated, and so would go stale.
  */
-export function releaseHoldMessage({ token, because, lost, assigned }: ReleaseHold, { isLasting = false } = {}): string {
+export function releaseHoldMessage({ why, token, because, lost, assigned }: ReleaseHold, { isLasting = false } = {}): string {
   const release = `${lost.size} of ${isLasting ? 'the' : assigned} Services would lose their addresses at once, because ${because}`
-  const confirm = `or until the namespace of the pools is annotated with ${CONFIRM_RELEASE}: ${token}`
-  return `${release}. They keep them until that change is undone, ${confirm}`
+  const keep = `${release}. They keep them for now. Fix: ${KEEP_HELD_IPS[why]}`
+  // Before the first pool, a confirmation could only take away the addresses that the former load balancer serves.
+  if (why === 'NoPoolYet') return keep
+  return `${keep}. To release them instead, annotate the namespace of the pools with ${CONFIRM_RELEASE}: ${token}`
 }
 
 /** The annotation, on the namespace of the pools, with which an operator confirms a held release. */

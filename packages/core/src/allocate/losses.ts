@@ -52,7 +52,7 @@ type Cause = Refusal['why']
 
 /** The wording of the causes. Any other one, such as OutsideEveryPool, gets the default text of `lossOf`. */
 const CAUSES: { readonly [Why in Cause]?: string } = {
-  NoPools: 'there is no address pool any more',
+  NoPools: 'there is no address pool',
   NotForService: 'the serviceSelectors of the pool do not match the labels of the Service',
   NotForNamespace: 'the pool selects neither the name nor the labels of the namespace',
   NotInOnePool: 'no single pool has both addresses',

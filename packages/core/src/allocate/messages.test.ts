@@ -53,17 +53,17 @@ describe('the condition', () => {
     ],
     [
       'held, without the count and the token',
-      refused({ why: 'MassReleaseHeld', count: 9, token: 'abc', because: 'a cause' }, ips),
+      refused({ why: 'MassReleaseHeld', cause: 'OutsidePools', count: 9, token: 'abc', because: 'a cause' }, ips),
       {
         status: 'True',
         reason: 'Assigned',
         message:
-          '192.0.2.1 of pool gold, kept: its release is held until the change is undone or an administrator confirms it (MassReleaseHeld): a cause',
+          '192.0.2.1 of pool gold, kept: its release is held until the change is undone or an administrator confirms it (MassReleaseHeld): a cause. Fix: undo the change of pools, reservations or labels',
       },
     ],
     [
       'held, while its status is empty',
-      refused({ why: 'MassReleaseHeld', count: 9, token: 'abc', because: 'a cause' }),
+      refused({ why: 'MassReleaseHeld', cause: 'OutsidePools', count: 9, token: 'abc', because: 'a cause' }),
       'as-it-is',
     ],
     ['delayed', refused({ why: 'PoolJustGone', because: 'a cause' }, ips), 'as-it-is'],

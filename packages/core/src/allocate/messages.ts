@@ -12,6 +12,7 @@ import { ADDRESS_ASSIGNED, isSameCondition } from '../conditions.ts'
 import type { RecordEvent, RemoveCondition, WriteCondition } from '../effects.ts'
 import type { ConditionView, ServiceKey, ServiceView } from '../facts.ts'
 import type { AwaitedAddress } from '../reserve/quotas.ts'
+import { KEEP_HELD_IPS, withoutNetBoxRemedy } from './advice.ts'
 
 export type ServiceEvent = Pick<RecordEvent, 'type' | 'reason' | 'message'>
 
@@ -100,13 +101,15 @@ function allocationFailed(service: ServiceView, refusal: Refusal): ServiceEvent 
   )
 }
 
-/** The Warning event on a Service in a release hold. `because` is the cause of its loss, worded to follow "because". */
-export function heldEvent(because: string): ServiceEvent {
-  const cause = `The Service would lose its IP, because ${because}. It keeps the IP for now, because that may be a mistake.`
-  const byOwner = 'To move it now, request another pool with the annotation metallb.io/address-pool.'
+/** The Warning event on a Service in a release hold. */
+export function heldEvent({ cause, because }: Extract<Refusal, { why: 'MassReleaseHeld' }>): ServiceEvent {
+  const keep = `The Service would lose its IP, because ${because}. It keeps the IP for now. Fix: ${KEEP_HELD_IPS[cause]}.`
+  // Without a pool there is nowhere to move, so a confirmation would leave the Service without an IP.
+  if (cause !== 'OutsidePools') return warning('MassReleaseHeld', keep)
+  const byOwner = 'To move it instead, request another pool with the annotation metallb.io/address-pool.'
   const byAdministrator =
     'Or ask an administrator to confirm the release, as the status of configurationstate/controller explains.'
-  return warning('MassReleaseHeld', `${cause} ${byOwner} ${byAdministrator}`)
+  return warning('MassReleaseHeld', `${keep} ${byOwner} ${byAdministrator}`)
 }
 
 function normal(reason: string, message: string): ServiceEvent {
@@ -168,7 +171,10 @@ function refusedCondition(
   if (why === 'FactsIncomplete' || why === 'PoolJustGone') return 'as-it-is'
   if (why === 'MassReleaseHeld' && ips.length === 0) return 'as-it-is'
   // The count and the token of a release hold are left out. They change with each of its Services, which would rewrite all conditions.
-  const reason = why === 'MassReleaseHeld' ? `${HELD}: ${refusal.because}` : refusalMessageFor(service, refusal)
+  const reason =
+    why === 'MassReleaseHeld'
+      ? `${HELD}: ${refusal.because}. Fix: ${KEEP_HELD_IPS[refusal.cause]}`
+      : refusalMessageFor(service, refusal)
   if (ips.length === 0) return unassignedBecause(service, why, reason)
   if (why === 'OtherAllocatorActive') return 'as-it-is'
   return assignedBecause(`${ips.join(', ')}${pool ? ` of pool ${pool}` : ''}, kept: ${reason}`)
@@ -291,7 +297,7 @@ export function refusalMessage(refusal: Refusal): string {
     case 'QuotaExceeded':
       return `quota ${refusal.quota} allows ${refusal.limit} ${refusal.family === 'ipv4' ? 'IPv4' : 'IPv6'} addresses, ${refusal.used} are in use${describeAwaited(refusal.awaited)}`
     case 'NetBoxAwaited':
-      return `pool ${refusal.pool} is shared with other clusters, and waits for a sync with NetBox; to go on without NetBox, remove its annotation clarion.dev/netbox-spare`
+      return `pool ${refusal.pool} is shared with other clusters, and waits for a sync with NetBox. ${withoutNetBoxRemedy('remove its annotation clarion.dev/netbox-spare')}`
     case 'PoolChanged':
       return `the service requests pool ${refusal.to}, its address is of pool ${refusal.from}`
     case 'RequestChanged':

@@ -220,7 +220,7 @@ describe('the IP of a node in the status of six Services', () => {
 describe('a hold names its cause', () => {
   const only = (terms: Parameters<typeof pinned>[0]) => [{ ...lan, allocation: pinned(terms) }]
   test.each([
-    [{}, { pools: [] }, 'there is no address pool any more'],
+    [{}, { pools: [] }, 'there is no address pool'],
     [{}, { pools: [dmz] }, 'no pool offers the address any more'],
     [
       {},

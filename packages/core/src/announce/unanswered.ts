@@ -50,9 +50,12 @@ export const OF_SERVICE: { readonly [W in ServiceReason]: Words } = {
     'the loadBalancerClass of the Service belongs to another controller',
     'if Clarion should serve it, recreate the Service with the --lb-class of Clarion as spec.loadBalancerClass',
   ],
-  NoIPAllocated: ['the Service has no address', 'give it an address first: clarion explain service shows why it has none'],
+  NoIPAllocated: ['the Service has no address', 'give it an address first'],
   InvalidIP: ['the status of the Service shows an entry that is not an IP address', 'clear status.loadBalancer of the Service'],
-  IPNotAllowed: ['no IPAddressPool holds all addresses of the Service', 'put its addresses into one IPAddressPool'],
+  IPNotAllowed: [
+    'no IPAddressPool holds all addresses of the Service',
+    'put its addresses into one IPAddressPool, unless another load balancer is to keep them',
+  ],
   NoEndpoints: ['no endpoint of the Service is ready', 'check the selector of the Service and the readiness of its pods'],
   NoMatchingAdvertisement: [
     'no advertisement applies to the Service',

@@ -116,7 +116,7 @@ export const WORDS = {
   NoRoute: ['the node cannot reach the address of the router', 'check spec.peerAddress and the routes of the node'],
   NoAnswer: [
     'the router does not answer',
-    'compare the passwords at both ends, and check that the router is on and that no firewall drops the BGP port',
+    'check that the router is on and that no firewall drops the BGP port, and compare the passwords if either end has one',
   ],
   ConnectionRefused: [
     'the router refuses the connection',

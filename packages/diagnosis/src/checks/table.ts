@@ -28,6 +28,7 @@ import {
   findIdle,
   findIgnoredRequests,
   findOtherClass,
+  findOverwritten,
   findRefused,
   findScaledToZero,
   findSeveralOwners,
@@ -71,6 +72,9 @@ const byUnknownName: Explains = ({ why = '' }, { allocation }) => {
   return allocation.warnings.flatMap((warning) => (warning.fault === fault ? warning.object : []))
 }
 
+const ifOutsidePools: Explains = (finding, evidence) =>
+  forReason(undefined, 'OutsideEveryPool', 'IPNotAllowed')(finding, evidence) && sameSubject(finding, evidence)
+
 /**
  * The rows that can explain why a Service has no IP or is not announced, each with the reasons that it explains. A Service
  * without a reason (`undefined`) waits for the controller.
@@ -88,6 +92,7 @@ const SERVICE_CAUSES = {
   'frr-k8s': forReason(...NO_SESSION_REASONS),
   'further-link': forReason('LinksCut'),
   'other-allocator': forReason(undefined, 'IPNotAllowed', 'OtherAllocatorActive'),
+  overwritten: ifOutsidePools,
   'no-pools': forReason('NoPools'),
   mistake: byUnknownName,
 }
@@ -167,6 +172,13 @@ export const CHECKS = defineChecks({
     find: findOtherAllocator,
     stopsServices: true,
     headline: ['fault', () => 'Cilium assigns IPs too'],
+  },
+  overwritten: {
+    check: 'neighbours',
+    find: findOverwritten,
+    needs: ['other-allocator'],
+    stopsServices: true,
+    headline: ['fault', counted('Service has a second load balancer', 'Services have a second load balancer')],
   },
   neighbours: {
     check: 'neighbours',

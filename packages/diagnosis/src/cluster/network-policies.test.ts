@@ -1,5 +1,6 @@
 import { expect, test } from '@jest/globals'
 import { findPolicy, type Policy } from './network-policies.ts'
+import { isUnread, type Reading } from './reading.ts'
 import type { ListObjects } from './service-objects.ts'
 
 const WEB = { namespace: 'shop', name: 'web' }
@@ -20,21 +21,28 @@ const policy = (name: string, ingress?: readonly object[], podSelector: object =
   spec: { podSelector, policyTypes: ['Ingress'], ingress },
 })
 
-const describePolicy = (found: Policy | undefined): string =>
-  found === undefined ? 'none' : `${found.name.replace('NetworkPolicy ', '')} admits ${found.admitsNobody ? 'nobody' : 'some'}`
+function describePolicy(found: Reading<Policy> | undefined): string {
+  if (found === undefined) return 'none'
+  return isUnread(found)
+    ? 'unread'
+    : `${found.name.replace('NetworkPolicy ', '')} admits ${found.admitsNobody ? 'nobody' : 'some'}`
+}
 
-test.each<[object, readonly object[] | undefined, boolean]>([
+test.each<[object, readonly object[] | undefined, boolean | 'unread']>([
   [{}, [POD], true],
   [{ matchLabels: { tier: 'front' } }, [POD], true],
   [{ matchLabels: { name: 'redis' } }, [POD], false],
-  [{ matchLabels: { name: 'redis' } }, undefined, true],
+  [{ matchLabels: { name: 'redis' } }, undefined, 'unread'],
   [{ matchLabels: { app: 'redis' } }, undefined, false],
   [{ matchExpressions: [{ key: 'tier', operator: 'NotIn', values: ['front'] }] }, [POD], false],
   [{ matchExpressions: [{ key: 'tier', operator: 'Exists' }] }, [POD], true],
   [{ matchExpressions: [{ key: 'name', operator: 'DoesNotExist' }] }, [POD], true],
+  [{ matchExpressions: [{ key: 'constructor', operator: 'Exists' }] }, [POD], false],
+  [{ matchExpressions: [{ key: 'constructor', operator: 'Exists' }] }, undefined, 'unread'],
 ])('a policy for %j and the pods %j', async (podSelector, pods, isFound) => {
   const list = listing({ '/pods': pods, 'networking.k8s.io': [policy('deny', [], podSelector)] })
-  expect((await findPolicy(WEB, TO_8080, list)) !== undefined).toBe(isFound)
+  const found = describePolicy(await findPolicy(WEB, TO_8080, list))
+  expect(found === 'unread' ? found : found !== 'none').toBe(isFound)
 })
 
 test.each<[string, readonly object[], string]>([
@@ -62,10 +70,32 @@ test.each<[string, readonly object[], string]>([
 test.each(['/cilium.io/v2/', '/crd.projectcalico.org/v1/', '/projectcalico.org/v3/'])(
   'a policy in %s may admit clients that no NetworkPolicy admits',
   async (group) => {
-    const list = listing({ 'networking.k8s.io': [policy('deny')], [group]: [{}] })
+    const list = listing({ 'networking.k8s.io': [policy('deny')], [group]: [{ spec: { ingress: [{}] } }] })
     expect(describePolicy(await findPolicy(WEB, TO_8080, list))).toBe('a policy of Cilium or Calico admits some')
   },
 )
+
+const inNamespace = (name: string) => ({ matchLabels: { 'k8s:io.kubernetes.pod.namespace': name } })
+
+test.each<[string, object, boolean]>([
+  ['ciliumclusterwide', { spec: { egress: [{}] } }, false],
+  ['ciliumclusterwide', { spec: { ingressDeny: [{}] } }, true],
+  ['ciliumclusterwide', { specs: [{ egress: [{}] }, { ingress: [{}], endpointSelector: inNamespace('shop') }] }, true],
+  ['ciliumclusterwide', { spec: { ingress: [{}], endpointSelector: inNamespace('batch') } }, false],
+  ['/shop/ciliumnetwork', { spec: { ingress: [{}] } }, true],
+  ['/batch/ciliumnetwork', { spec: { ingress: [{}] } }, false],
+  ['globalnetwork', { spec: {} }, true],
+  ['globalnetwork', { spec: { egress: [{}] } }, false],
+  ['globalnetwork', { spec: { types: ['Egress'], ingress: [{}] } }, false],
+  ['globalnetwork', { spec: { types: ['Ingress', 'Egress'], egress: [{}] } }, true],
+  ['globalnetwork', { spec: { namespaceSelector: "projectcalico.org/name == 'shop'" } }, true],
+  ['globalnetwork', { spec: { namespaceSelector: "projectcalico.org/name == 'batch'" } }, false],
+  ['globalnetwork', { spec: { selector: 'projectcalico.org/namespace == "batch"' } }, false],
+  ['globalnetwork', { spec: { namespaceSelector: "projectcalico.org/name == 'batch' || has(team)" } }, true],
+])('whether the policy %s %j of a CNI can restrict the pods', async (path, ofCni, canRestrict) => {
+  const found = await findPolicy(WEB, TO_8080, listing({ 'networking.k8s.io': [], [path]: [ofCni] }))
+  expect(found !== undefined).toBe(canRestrict)
+})
 
 test('no policy applies to the API servers', async () => {
   const list = listing({ 'networking.k8s.io': [policy('deny')] })

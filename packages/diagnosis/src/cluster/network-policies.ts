@@ -7,6 +7,8 @@ import { type Family, parseCidr } from '@clarion/inet'
 import { type Fits, type MisfitsOf, serviceKey, type V1NetworkPolicy } from '@clarion/kinds'
 import * as z from 'zod'
 import { API_SERVER_SERVICE } from './api-server-service.ts'
+import { hasCniIngressPolicy } from './cni-policies.ts'
+import { isUnread, type Reading } from './reading.ts'
 import { type Labels, type ListObjects, listPodLabels, type Named, type ServicePort } from './service-objects.ts'
 
 const requirement = z.object({ key: z.string(), operator: z.string(), values: z.array(z.string()).default([]) })
@@ -45,59 +47,55 @@ export interface Destination {
   readonly family: Family
 }
 
-export async function findPolicy(service: Named, destination: Destination, list: ListObjects): Promise<Policy | undefined> {
+/**
+ * Returns the policy that can restrict ingress to the Service's pods. What was not read excuses no failure, so the result then only
+ * says what is missing.
+ */
+export async function findPolicy(
+  service: Named,
+  destination: Destination,
+  list: ListObjects,
+): Promise<Reading<Policy> | undefined> {
   const { namespace, name } = service
   if (serviceKey(namespace, name) === API_SERVER_SERVICE) return undefined
-  const [pods = [], policies, hasCniPolicy] = await Promise.all([
+  const [pods, policies, hasCniPolicy] = await Promise.all([
     listPodLabels(namespace, destination.selector, list),
     list(`/apis/networking.k8s.io/v1/namespaces/${namespace}/networkpolicies`, networkPolicy),
-    hasCniPolicies(namespace, list),
+    hasCniIngressPolicy(namespace, list),
   ])
-  if (policies === undefined) return { name: 'a NetworkPolicy (they could not be listed)', selectsPods: false }
-  const restricting = findRestricting(policies, pods, destination)
-  if (!hasCniPolicy) return restricting
+  const found = policies ? findRestricting(policies, pods, destination) : { failure: 'NetworkPolicies could not be listed' }
   // A policy of the CNI can admit clients that no NetworkPolicy admits.
-  return restricting === undefined || restricting.admitsNobody
-    ? { name: 'a policy of Cilium or Calico', selectsPods: false }
-    : restricting
-}
-
-/** Calico keeps its objects in one of two API groups, depending on its release and its settings. */
-async function hasCniPolicies(namespace: string, list: ListObjects): Promise<boolean> {
-  const listOne = (path: string) => list(`/apis/${path}?limit=1`, z.unknown())
-  const listOfCalico = async (path: string) =>
-    (await listOne(`crd.projectcalico.org/v1/${path}`)) ?? (await listOne(`projectcalico.org/v3/${path}`))
-  const lists = await Promise.all([
-    listOne(`cilium.io/v2/namespaces/${namespace}/ciliumnetworkpolicies`),
-    listOne('cilium.io/v2/ciliumclusterwidenetworkpolicies'),
-    listOfCalico(`namespaces/${namespace}/networkpolicies`),
-    listOfCalico('globalnetworkpolicies'),
-  ])
-  return lists.some((items) => items?.length)
+  const isExcused = found !== undefined && !isUnread(found) && !found.admitsNobody
+  return hasCniPolicy && !isExcused ? { name: 'a policy of Cilium or Calico', selectsPods: false } : found
 }
 
 /**
  * Finds a NetworkPolicy that keeps some or all clients from the port. Policies add up, so one rule that admits everybody makes
- * all others harmless.
+ * all others harmless. `pods` is undefined if they could not be listed, or the Service has no selector.
  */
 function findRestricting(
   policies: readonly NetworkPolicy[],
-  pods: readonly Labels[],
+  pods: readonly Labels[] | undefined,
   { selector, port, family }: Destination,
-): Policy | undefined {
+): Reading<Policy> | undefined {
   const selecting = policies
     .filter(({ spec }) => spec.policyTypes.includes('Ingress'))
     .map(({ metadata, spec }) => ({
       name: `NetworkPolicy ${metadata.name}`,
-      podMatch: matchPods(spec.podSelector, pods, selector),
+      podMatch: matchPods(spec.podSelector, pods ?? [], selector),
       rules: spec.ingress.filter((rule) => matchPort(rule, port) !== 'no'),
     }))
     .filter(({ podMatch }) => podMatch !== 'no')
   const opensPort = (rule: IngressRule): boolean => admitsEverybody(rule, family) && matchPort(rule, port) === 'yes'
   if (selecting.some(({ podMatch, rules }) => podMatch === 'yes' && rules.some(opensPort))) return undefined
 
-  const selective = selecting.find(({ rules }) => rules.some((rule) => !admitsEverybody(rule, family)))
+  const arePodsUnread = pods === undefined && Object.keys(selector).length > 0
+  const known = selecting.filter(({ podMatch }) => podMatch === 'yes' || !arePodsUnread)
+  const selective = known.find(({ rules }) => rules.some((rule) => !admitsEverybody(rule, family)))
   if (selective !== undefined) return { name: selective.name, selectsPods: true }
+
+  const undecided = selecting.find((policy) => !known.includes(policy))
+  if (undecided !== undefined) return { failure: `the pods could not be listed, to see whether ${undecided.name} selects them` }
 
   // Any remaining rule admits everybody and perhaps covers the port. So the port is surely closed only if there is no rule.
   const [first] = selecting
@@ -139,7 +137,7 @@ function matchPods(
     ...Object.entries(matchLabels).map(([key, value]) => ({ key, operator: 'In', values: [value] })),
   ]
   if (pods.length === 0) {
-    const decidable = requirements.filter(({ key }) => serviceSelector[key] !== undefined)
+    const decidable = requirements.filter(({ key }) => Object.hasOwn(serviceSelector, key))
     if (!decidable.every((required) => meets(serviceSelector, required))) return 'no'
     return decidable.length === requirements.length ? 'yes' : 'perhaps'
   }
@@ -150,7 +148,7 @@ function matchPods(
 
 /** Evaluates one label requirement. NotIn and DoesNotExist are the negations of In and Exists. */
 function meets(labels: Labels, { key, operator, values }: Requirement): boolean {
-  const value = labels[key]
+  const value = Object.hasOwn(labels, key) ? labels[key] : undefined
   const hasLabel = value !== undefined && (values.length === 0 || values.includes(value))
   return hasLabel === (operator === 'In' || operator === 'Exists')
 }

@@ -1,20 +1,17 @@
-/** Reads the details of a Service that a diagnosis needs and the watch cache lacks: ports, source ranges, pods and workloads. */
+/** Reads the details of a Service that a diagnosis needs and the watch cache lacks: ports, source ranges and pods. */
 
 import { setTimeout as delay } from 'node:timers/promises'
 import type { ServiceView } from '@clarion/core'
 import { type Cidr, parseCidr } from '@clarion/inet'
-import type { Fits, MisfitsOf, V1Deployment, V1EndpointSlice, V1Pod, V1Service } from '@clarion/kinds'
+import type { Fits, MisfitsOf, V1EndpointSlice, V1Pod, V1Service } from '@clarion/kinds'
 import { type ApiClient, readObjects } from '@clarion/kube'
 import * as z from 'zod'
 
 const LIST_WITHIN_MS = 5_000
 const MAX_PODS = 20
-const MAX_WORKLOADS = 200
 const RANGES_ANNOTATION = 'service.beta.kubernetes.io/load-balancer-source-ranges'
-const WORKLOAD_KINDS = ['Deployment', 'StatefulSet', 'DaemonSet']
 
 const dictionary = z.record(z.string(), z.string()).default({})
-const named = z.object({ name: z.string() })
 const portNumber = z.int().min(1).max(65_535)
 const port = z.object({
   name: z.string().default(''),
@@ -33,12 +30,8 @@ const service = z.object({
     sessionAffinity: z.string().optional(),
   }),
 })
-const slice = z.object({
-  ports: z.array(port.pick({ name: true })).nullish(),
-  endpoints: z.array(z.object({ addresses: z.array(z.string()) })).nullish(),
-})
+const slice = z.object({ ports: z.array(port.pick({ name: true })).nullish() })
 const pod = z.object({ metadata: z.object({ labels: dictionary }) })
-const workload = z.object({ metadata: named, spec: z.object({ replicas: z.number().optional(), template: pod }) })
 
 export type Labels = Readonly<Record<string, string>>
 export type Named = Pick<ServiceView, 'namespace' | 'name'>
@@ -86,15 +79,12 @@ export function pathOfSlices({ namespace, name }: Named): string {
   return `/apis/discovery.k8s.io/v1/namespaces/${namespace}/endpointslices?${query}`
 }
 
-const listSlices = async (view: Named, list: ListObjects): Promise<readonly z.output<typeof slice>[]> =>
-  (await list(pathOfSlices(view), slice)) ?? []
-
 export async function endpointsLackPort(view: Named, wanted: ServicePort, list: ListObjects): Promise<boolean> {
-  const slices = await listSlices(view, list)
+  const slices = (await list(pathOfSlices(view), slice)) ?? []
   return slices.length > 0 && !slices.some(({ ports }) => ports?.some((slicePort) => slicePort.name === wanted.name))
 }
 
-const writeSelector = (selector: Labels): string =>
+export const writeSelector = (selector: Labels): string =>
   Object.entries(selector)
     .map((pair) => pair.join('='))
     .join()
@@ -110,51 +100,9 @@ export async function listPodLabels(
   return (await list(`/api/v1/namespaces/${namespace}/pods?${query}`, pod))?.map(({ metadata }) => metadata.labels)
 }
 
-/** The state of the workload behind a Service that has no ready pod. */
-export type Workload =
-  | { readonly is: 'scaled to zero'; readonly kind: string; readonly name: string }
-  | { readonly is: 'missing' | 'not ready'; readonly selector: string }
-  | { readonly is: 'unreadable' }
-
-export type Workloads = ReadonlyMap<string, Workload | undefined>
-
-export async function readWorkloads(services: readonly ServiceView[], client: ApiClient | undefined): Promise<Workloads> {
-  const list = client && openLists(client)
-  const reading = services
-    .slice(0, MAX_WORKLOADS)
-    .map(async (view) => [view.key, list && (await findWorkload(view, list))] as const)
-  return new Map(await Promise.all(reading))
-}
-
-/**
- * Finds out why a Service has no ready pod. Returns undefined if it has no selector, so that another program writes its
- * endpoints.
- */
-export async function findWorkload(view: Named, list: ListObjects): Promise<Workload | undefined> {
-  const labels = (await readSpec(view, list))?.selector
-  if (labels === undefined) return { is: 'unreadable' }
-  const selector = writeSelector(labels)
-  if (selector === '') return undefined
-  const listSelected = async (kind: string) =>
-    (await list(`/apis/apps/v1/namespaces/${view.namespace}/${kind.toLowerCase()}s`, workload))
-      ?.filter(({ spec }) => Object.entries(labels).every(([key, value]) => spec.template.metadata.labels[key] === value))
-      .map(({ metadata, spec }) => ({ kind, name: metadata.name, replicas: spec.replicas }))
-  const [pods, ...lists] = await Promise.all([listPodLabels(view.namespace, labels, list), ...WORKLOAD_KINDS.map(listSelected)])
-  const workloads = lists.flatMap((some) => some ?? [])
-  const [first] = workloads
-  if (first && workloads.every(({ replicas }) => replicas === 0))
-    return { is: 'scaled to zero', kind: first.kind, name: first.name }
-  if (first || pods?.length) return { is: 'not ready', selector }
-  if (pods !== undefined && !lists.includes(undefined)) return { is: 'missing', selector }
-  // Pods or workloads could not be listed. The role clarion-view may still list EndpointSlices, which have unready pods too.
-  const hasPods = (await listSlices(view, list)).some(({ endpoints }) => endpoints?.length)
-  return hasPods ? { is: 'not ready', selector } : { is: 'unreadable' }
-}
-
 /** This type compiles only if the schemas above agree with Kubernetes' own types. */
 export type Misfits = [
   Fits<MisfitsOf<typeof service, V1Service>>,
   Fits<MisfitsOf<typeof slice, V1EndpointSlice>>,
   Fits<MisfitsOf<typeof pod, V1Pod>>,
-  Fits<MisfitsOf<typeof workload, V1Deployment>>,
 ]

@@ -59,6 +59,7 @@ export function findCause(trial: Trial, failure: Failure): Cause {
     result === 'refused'
       ? { place: 'Pod', because, remedy: adviseOnPods(trial, failure) }
       : { place: 'Node', because, remedy: adviseOnNode(trial, failure) }
+  if (failure.whyPolicyUnknown !== undefined) return { ...cause, because: `${because}, and ${failure.whyPolicyUnknown}` }
   return failure.policy?.admitsNobody ? blamePolicy(failure, cause) : cause
 }
 

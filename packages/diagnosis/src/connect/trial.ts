@@ -89,6 +89,8 @@ export interface Failure extends Share {
   readonly lacksPort: boolean
   readonly sourceRanges: readonly Cidr[]
   readonly policy: Policy | undefined
+  /** Why it is unknown whether a policy restricts the pods. */
+  readonly whyPolicyUnknown?: string | undefined
 }
 
 /** The node port fails on a node that gets the Service's traffic, and works on another. */

@@ -5,6 +5,7 @@ import { countOf } from '@clarion/ui'
 import type { ClusterConnection } from '../cluster/connection.ts'
 import { listOwnAddresses } from '../cluster/dial.ts'
 import { findPolicy } from '../cluster/network-policies.ts'
+import { isUnread } from '../cluster/reading.ts'
 import { countPodsByNode } from '../cluster/ready-pods.ts'
 import { endpointsLackPort, openLists, readSpec, type ServicePort, type ServiceSpec } from '../cluster/service-objects.ts'
 import { indexAnswering, nameSome } from '../cluster/speaker-answers.ts'
@@ -77,13 +78,14 @@ export async function tryServices(
     const ownerResult = tryNodePort(node)
     const tryNode = (name: string) => (name === node?.name ? ownerResult : tryNodePort(findNode(name, address, facts)))
     const mayCompare = depth === 'each node' && vantage === 'outside' && !mayBanClients(port)
-    const [atNodePort, comparison, lacksPort, policy] = await Promise.all([
+    const [atNodePort, comparison, lacksPort, reading] = await Promise.all([
       ownerResult,
       site && mayCompare ? compareNodes(site, service, tryNode) : undefined,
       endpointsLackPort(service, port, list),
       findPolicy(service, { selector: spec.selector, port, family: familyOf(address) }, list),
     ])
-    return { ...failed, atNodePort, comparison, lacksPort, policy, sourceRanges: spec.sourceRanges }
+    const policies = reading && isUnread(reading) ? { policy: undefined, whyPolicyUnknown: reading.failure } : { policy: reading }
+    return { ...failed, atNodePort, comparison, lacksPort, ...policies, sourceRanges: spec.sourceRanges }
   }
 
   async function tryService(service: ServiceView, depth: Depth): Promise<Trial | Untried> {

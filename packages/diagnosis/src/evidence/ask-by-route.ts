@@ -40,7 +40,7 @@ function describeLoadFailure(error: unknown): string {
   const { code } = error as NodeJS.ErrnoException
   if (code === 'MODULE_NOT_FOUND' || code === 'ERR_MODULE_NOT_FOUND') return 'the optional package raw-socket is not here'
   const why = error instanceof Error ? error.message.replaceAll('\n', ' ') : String(error)
-  if (why.includes('NODE_MODULE_VERSION')) return `the addon of raw-socket is for another Node than ${process.versions.node}`
+  if (why.includes('NODE_MODULE_VERSION')) return `the addon of raw-socket needs Node 24, and this is ${process.versions.node}`
   return `the addon of raw-socket does not load: ${why}`
 }
 

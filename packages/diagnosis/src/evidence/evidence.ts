@@ -17,11 +17,13 @@ import { type ClusterConnection, findForbidden } from '../cluster/connection.ts'
 import type { Decided } from '../cluster/decide.ts'
 import { confirmLease } from '../cluster/follow-lease.ts'
 import type { Installation } from '../cluster/installation.ts'
+import { type Overwriter, readOverwriters } from '../cluster/overwriters.ts'
 import { type FrrConfiguration, readFrrConfigurations } from '../cluster/read-frr-configurations.ts'
 import { type CniRouter, type Neighbours, readCalicoRouters, readNeighbours } from '../cluster/read-neighbours.ts'
 import { ifRead, isUnread, type NotRead, type Reading } from '../cluster/reading.ts'
-import { readWorkloads, type Workloads } from '../cluster/service-objects.ts'
+import { openLists } from '../cluster/service-objects.ts'
 import type { SpeakerStates } from '../cluster/speaker-answers.ts'
+import { readWorkloads, type Workloads } from '../cluster/workloads.ts'
 import { type OnProgress, SAMPLE_SIZE } from '../connect/sweep.ts'
 import type { Trial, Untried } from '../connect/trial.ts'
 import { TrialMemory } from '../connect/trial-memory.ts'
@@ -53,8 +55,9 @@ export interface Inspection extends SpeakerStates {
   /** The pods and their flags. They replace `connection.installation`, which a long-running command reads only at its start. */
   readonly installation: Reading<Installation>
   readonly controllers: Reading<readonly ControllerState[]>
-  /** The workloads of the Services without a ready pod. `readWorkloads` has a limit, so some Services may be missing. */
+  /** The workloads of the Services without a ready pod. */
   readonly workloads: Workloads
+  readonly overwriters: ReadonlyMap<ServiceKey, Overwriter>
   readonly neighbours: Reading<Neighbours>
   readonly calicoRouters: Reading<readonly CniRouter[]>
   /** The objects of frr-k8s. They are read only while a speaker reports that another program has its BGP session. */
@@ -79,6 +82,7 @@ export const NOT_INSPECTED: Inspection = {
   installation: UNASKED,
   controllers: UNASKED,
   workloads: new Map(),
+  overwriters: new Map(),
   neighbours: UNASKED,
   calicoRouters: UNASKED,
   frrConfigurations: [],
@@ -123,17 +127,19 @@ export async function gatherEvidence(
 }
 
 export async function inspectCluster(survey: ClusterSurvey, answers: SpeakerStates): Promise<Inspection> {
-  const { connection, services, speakers } = survey
+  const { connection, allocation, services, speakers } = survey
   const { client, facts, installation = IN_FOLDER } = connection
-  const [controllers, neighbours, calicoRouters, frrConfigurations, markingRole, workloads, lifeless] = await Promise.all([
-    client ? askControllers(connection) : IN_FOLDER,
-    client ? readNeighbours(client, facts) : IN_FOLDER,
-    client && facts.config.bgp?.peers.length ? readCalicoRouters(client) : [],
-    client && listNodesWithForeignSession(speakers.sessions).length > 0 ? readFrrConfigurations(client) : [],
-    client ? readMarkingRole(client) : IN_FOLDER,
-    readWorkloads(services.idle, client),
-    findLifeless(facts, listLost(speakers.nodes)),
-  ])
+  const [controllers, neighbours, calicoRouters, frrConfigurations, markingRole, workloads, overwriters, lifeless] =
+    await Promise.all([
+      client ? askControllers(connection) : IN_FOLDER,
+      client ? readNeighbours(client, facts) : IN_FOLDER,
+      client && facts.config.bgp?.peers.length ? readCalicoRouters(client) : [],
+      client && listNodesWithForeignSession(speakers.sessions).length > 0 ? readFrrConfigurations(client) : [],
+      client ? readMarkingRole(client) : IN_FOLDER,
+      readWorkloads(services.idle, client && openLists(client)),
+      readOverwriters(connection, Object.values(services).flat(), allocation),
+      findLifeless(facts, listLost(speakers.nodes)),
+    ])
   const exposed = listServicesOnDeadNodes(survey, findDeadNodes(survey, lifeless))
   const backends = client && exposed.length > 0 ? await fetchBackends(connection, client, exposed) : UNASKED
   return {
@@ -145,6 +151,7 @@ export async function inspectCluster(survey: ClusterSurvey, answers: SpeakerStat
     frrConfigurations,
     markingRole,
     workloads,
+    overwriters,
     lifeless,
     backends,
   }

@@ -3,7 +3,8 @@
 import type { EndpointView, ServiceView } from '@clarion/core'
 import type { ClusterConnection } from '../cluster/connection.ts'
 import { countPodsByNode } from '../cluster/ready-pods.ts'
-import { findWorkload, openLists } from '../cluster/service-objects.ts'
+import { openLists } from '../cluster/service-objects.ts'
+import { readWorkloads } from '../cluster/workloads.ts'
 import { findUnserved } from '../reports/address-faults.ts'
 import type { Explanation, ReadyPods, Reason } from '../reports/explanation.ts'
 import { describeUnannounced, type UnannouncedContext } from '../reports/unannounced.ts'
@@ -63,6 +64,7 @@ export async function refineRefusal<Part extends { readonly no: Reason | null }>
   config: UnannouncedContext['config'],
 ): Promise<Part> {
   const { client } = connection
-  const workload = client && part.no?.why === 'NoEndpoints' ? await findWorkload(service, openLists(client)) : undefined
+  const idle = part.no?.why === 'NoEndpoints' ? [service] : []
+  const workload = (await readWorkloads(idle, client && openLists(client))).get(service.key)
   return { ...part, no: part.no && describeUnannounced(part.no, service, { connection, config, workload }) }
 }

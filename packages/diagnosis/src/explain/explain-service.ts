@@ -14,7 +14,7 @@ import { PORTS_UNREAD } from '../connect/try-services.ts'
 import { type Evidence, gatherEvidence, probeServices } from '../evidence/evidence.ts'
 import { askLocalSpeaker, probeMachine } from '../evidence/machine.ts'
 import { hasOtherAnnouncer } from '../evidence/survey.ts'
-import { computedPart, reportedPart } from '../reports/announcement-part.ts'
+import { believeStatuses, computedPart, reportedPart } from '../reports/announcement-part.ts'
 import { bgpPart } from '../reports/bgp-part.ts'
 import { decisionPart } from '../reports/decision-part.ts'
 import type { AnnouncementPart, CandidatePart, Explanation, Reason } from '../reports/explanation.ts'
@@ -85,7 +85,11 @@ export async function explainService(
     ...describeService(view, connection, at, evidence.deadNodes),
     claims: claims.map(({ address, pool, phase }) => ({ address, pool, phase })),
     rests: cooldowns,
-    decision: { ...assignment, lost: blameOtherAllocator(assignment.lost, relevantFindings) },
+    decision: {
+      ...assignment,
+      no: blameOtherAllocator(assignment.no, relevantFindings),
+      lost: blameOtherAllocator(assignment.lost, relevantFindings),
+    },
     announcement: { ...announcement, no: blameOtherAllocator(announcement.no, relevantFindings) },
     bgp,
     notes,
@@ -96,7 +100,7 @@ export async function explainService(
 
 /** Replaces the fix for an IP outside the pools if another program assigns IPs. The usual fix would add that IP to a pool. */
 function blameOtherAllocator(reason: Reason | null, findings: readonly CheckFinding[]): Reason | null {
-  const remedy = findings.find(({ kind }) => kind === 'other-allocator')?.remedy
+  const remedy = findings.find(({ kind }) => kind === 'other-allocator' || kind === 'overwritten')?.remedy
   const isOutsidePools = reason?.why === 'OutsideEveryPool' || reason?.why === 'IPNotAllowed'
   return remedy && isOutsidePools ? { ...reason, remedy } : reason
 }
@@ -193,7 +197,8 @@ async function announcementOf(
   const replies = await connection.ask(`/explain?service=${encodeURIComponent(key)}`)
   const reports = statusesOf(key, connection.facts)
   const reported = reportedPart(replies, reports, at)
-  const part = 'silent' in reported ? computedPart(key, connection, decided, at) : reported
+  const part =
+    'silent' in reported ? believeStatuses(computedPart(key, connection, decided, at), key, connection.facts) : reported
   const candidates = part.candidates.map((candidate) =>
     candidate.standing === 'NoSpeaker' && lacksSpeaker(candidate.node, connection.facts)
       ? { ...candidate, remedy: RUN_SPEAKER }

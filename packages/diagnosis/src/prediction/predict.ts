@@ -5,12 +5,13 @@
  *     the dead pods    with the policy Cluster, the other nodes keep sending to them   marking.ts can end that early
  *     nothing is left  no other node has a pod, or may announce
  */
-import { peersInCondition, readConfig, type ServiceView } from '@clarion/core'
+import { anybodyServes, peersInCondition, readConfig, type ServiceView } from '@clarion/core'
 import { BGP_KINDS } from '@clarion/kinds'
 import { API_SERVER_SERVICE } from '../cluster/api-server-service.ts'
 import type { ClusterConnection } from '../cluster/connection.ts'
 import { checkableConfig, isHandled } from '../cluster/decide.ts'
 import { isUnread } from '../cluster/reading.ts'
+import { isReportedAnnounced } from '../cluster/statuses.ts'
 import { type Entrance, findEntrances } from './entrances.ts'
 import { findMarkingObstacle } from './marking.ts'
 import { isWorse, type NodeFailure, type Outage } from './outage.ts'
@@ -69,11 +70,19 @@ function predict(site: Site, service: ServiceView, named: string | undefined): O
   if (isBgpHidden && peersInCondition(service) !== undefined)
     return cannotTell('BGP announces it, and its peers cannot be listed')
   const entrances = findEntrances(site, service)
-  if (entrances.length === 0) return harmless('NotAnnounced', 'no node announces it')
+  if (entrances.length === 0) return predictWithoutEntrance(site, service)
   const podNodes = site.backends.ready.get(service.key)?.flatMap(({ nodeName }) => nodeName ?? []) ?? []
   const nodes = named === undefined ? [...new Set([...entrances.flatMap(({ used }) => used), ...podNodes])].sort() : [named]
   const predictLoss = createLossPredictor(site, service, entrances)
   return nodes.map((node) => ({ node, ...predictLoss(node) })).reduce((a, b) => (isWorse(b, a) ? b : a))
+}
+
+/** Predicts the outage of a Service that no node should announce. Speakers may still do so, as during a release hold. */
+function predictWithoutEntrance({ connection: { facts } }: Site, service: ServiceView): Outage {
+  const isReported = isReportedAnnounced(service.key, facts) || peersInCondition(service) !== undefined
+  return isReported && anybodyServes(facts.endpoints.get(service.key) ?? [])
+    ? cannotTell('it is reported as announced, although the present configuration does not provide for that')
+    : harmless('NotAnnounced', 'no node announces it')
 }
 
 function createLossPredictor(site: Site, service: ServiceView, entrances: readonly Entrance[]): (dead: string) => Outage {

@@ -105,12 +105,12 @@ export function listReservedFor({ allow, autoBind, autoBindNamespaces }: Reserva
 }
 
 /** Describes a mass release that the controller holds back, and how the operator can undo or confirm it. */
-export function describeHeldRelease({ token, lost, assigned, because }: ReleaseHold, namespace: string): Reason {
-  const remedy = remedyFor({ why: 'MassReleaseHeld', count: lost.size, token, because }, namespace)
+export function describeHeldRelease({ why: cause, token, lost, assigned, because }: ReleaseHold, namespace: string): Reason {
+  const remedy = remedyFor({ why: 'MassReleaseHeld', cause, count: lost.size, token, because }, namespace)
   return {
     why: 'MassReleaseHeld',
     message: `${lost.size} of ${assigned} Services would lose their addresses, because ${because}`,
-    remedy: `run \`clarion plan\` to see what they would get. Then ${remedy}`,
+    remedy: cause === 'OutsidePools' ? `run \`clarion plan\` to see what they would get. Then ${remedy}` : remedy,
   }
 }
 

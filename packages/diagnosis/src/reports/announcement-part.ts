@@ -24,7 +24,7 @@ import type { SpeakerReply } from '../cluster/ask-speakers.ts'
 import type { ClusterConnection } from '../cluster/connection.ts'
 import { type Decided, rank, toAnnounceFacts } from '../cluster/decide.ts'
 import { isFromOtherSubnet, namesOwner, readServiceState, type SilentSpeaker, silenceNotes } from '../cluster/speaker-answers.ts'
-import { statusesOf } from '../cluster/statuses.ts'
+import { isReportedAnnounced, statusesOf } from '../cluster/statuses.ts'
 import { trustsStatus } from '../cluster/weigh-testimonies.ts'
 import { describeConflict } from './address-faults.ts'
 import type { AnnouncementPart, CandidatePart, OwnerPart } from './explanation.ts'
@@ -245,6 +245,12 @@ export function computedPart(
       ...(alive.size === 0 ? ['no pod of a speaker was found: check --speaker-labels'] : []),
     ],
   }
+}
+
+/** Lets the statuses overrule a computed part. Only the lack of ready pods stands, because such a Service serves nobody either way. */
+export function believeStatuses(computed: AnnouncementPart, key: ServiceKey, facts: ClusterFacts): AnnouncementPart {
+  if (computed.no?.why === 'NoEndpoints' || !isReportedAnnounced(key, facts)) return computed
+  return { ...computed, from: 'statuses', no: null, owners: listStatusOwners(key, facts) }
 }
 
 /** Lists the owners that the ServiceL2Status objects name. */

@@ -74,8 +74,8 @@ export function bgpPart(
 const reasonOf = (why: string) => ({ why, ...bgpWords(why) })
 
 /**
- * Warns if nodes without an endpoint get traffic for a Service with externalTrafficPolicy: Local, and so drop it. The cause is
- * another Service on the same IP, or an aggregated route.
+ * Warns if nodes without an endpoint can get traffic for a Service with externalTrafficPolicy: Local, and so drop it. Either they
+ * announce another Service on the same IP, or the Service has only an aggregated route, which any other node may send too.
  */
 function findStrayTraffic({ key, ips }: ServiceView, facts: AnnounceFacts): BgpPart['warning'] {
   const sharing = [...facts.services.values()].filter((other) => other.ips.some((ip) => ips.includes(ip)))

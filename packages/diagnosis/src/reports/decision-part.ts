@@ -67,6 +67,8 @@ export function describeRefusal(refusal: Refusal, pools: ConfigObjects['pools'] 
       return `${refusal.ips.join(' and ')} are in different pools`
     case 'SharingDiffers':
       return `the IP is in use by ${nameSome(refusal.by)}, ${refusal.differs ? `whose ${refusal.differs} differs` : 'and the Services have no common sharing key'}`
+    case 'NetBoxAwaited':
+      return `pool ${refusal.pool} is shared with other clusters, and waits for a sync with NetBox`
     case 'NotForNamespace':
       return `pool ${refusal.pool} does not serve the namespace of the Service`
     case 'NotForService':

@@ -1,10 +1,11 @@
 /**
  * Tells a user how to fix each reason for which the controller refuses a Service an IP. In the texts, "it" is usually the
  * Service. core/src/addresses/decision.ts defines the refusals, and a new one does not compile until it has a remedy here.
+ * The words that events use too are in core/src/allocate/advice.ts.
  * test/plan/remedies.test.ts carries out remedies against the real controller, so check it when you change the advice.
  */
 
-import type { PoolAnswer, Refusal } from '@clarion/core'
+import { firstPoolRemedy, KEEP_HELD_IPS, type PoolAnswer, type Refusal, withoutNetBoxRemedy } from '@clarion/core'
 import { BITS, familyOf } from '@clarion/inet'
 import { locateRequestFault } from '@clarion/kinds'
 
@@ -19,7 +20,7 @@ const TO_SHARE = 'the same metallb.io/allow-shared-ip and different ports'
 const REFUSAL_REMEDIES: Remedies = {
   PoolsUnknown: () => 'fix the faults of the configuration',
   NoPools: (_, namespace) =>
-    `create an IPAddressPool in the namespace ${namespace}, because pools elsewhere are ignored (kubectl get ipaddresspools -A); \`clarion convert\` makes pools of MetalLB’s former ConfigMap`,
+    `${firstPoolRemedy(`the namespace ${namespace}`)}. Pools elsewhere are ignored (kubectl get ipaddresspools -A); \`clarion convert\` makes pools of MetalLB’s former ConfigMap`,
   NoClusterIPs: () => 'wait for its cluster IP; a headless Service (clusterIP: None) cannot be a load balancer',
   NotEnoughClusterIPs: () => 'set ipFamilyPolicy to PreferDualStack or SingleStack',
   RequestInvalid: ({ message }) => {
@@ -46,16 +47,19 @@ const REFUSAL_REMEDIES: Remedies = {
       return 'remove the request: kube-vip takes this address to mean DHCP, and Clarion assigns only addresses of pools'
     const entries = ips.map((ip) => `${ip}/${BITS[familyOf(ip)]}`).join(' and ')
     const ifAvoided = ips.some((ip) => /\.(0|255)$/.test(ip)) ? '; if a pool has it already, turn off its avoidBuggyIPs' : ''
-    return `add ${entries} to an IPAddressPool, or request an address that is in one${ifAvoided}`
+    return `add ${entries} to an IPAddressPool if nothing else uses it, or request an address that is in one${ifAvoided}`
   },
   NotInOnePool: ({ pools }) => `request addresses of one pool: these are of ${pools.join(' and ')}`,
   AddressTaken: ({ by }) =>
     by === undefined ? 'request another address' : `request another address, or give it and ${by} ${TO_SHARE}`,
-  // The differing field is externalTrafficPolicy or the selector. Without one, the Services lack a common sharing key.
-  SharingDiffers: ({ by: [holder = 'its holders'], differs: differingField }) =>
-    differingField === undefined
-      ? `request another address, or give it and ${holder} ${TO_SHARE}, without changing a key that ${holder} has`
-      : `request another address, or give it the externalTrafficPolicy of ${holder}. With Local, both must select the same pods`,
+  SharingDiffers: ({ by: [holder = 'its holders'], differs }) => {
+    // Only Services with the policy Local can differ in their selector.
+    if (differs === 'selector')
+      return `request another address, or set externalTrafficPolicy: Cluster in it and in ${holder}. Their pods then no longer see the clients’ addresses. With Local, both must select the same pods`
+    if (differs === 'externalTrafficPolicy')
+      return `request another address, or give it the externalTrafficPolicy of ${holder}. With Cluster, its pods do not see the clients’ addresses. With Local, both must select the same pods`
+    return `request another address, or give it and ${holder} ${TO_SHARE}, without changing a key that ${holder} has`
+  },
   PortInUse: ({ port, by }) => `use another port than ${port}, which ${by} has, or request another address`,
   TooManySharers: () => 'request another address',
   AddressReleasing: () => 'wait a moment: its claim is being released',
@@ -98,7 +102,7 @@ const REFUSAL_REMEDIES: Remedies = {
       ? `release an address that counts against AddressQuota ${quota}, or raise the quota`
       : `wait until five minutes have passed since the restore, or raise AddressQuota ${quota}`,
   NetBoxAwaited: ({ pool }, namespace) =>
-    `let a sync by \`clarion netbox\` succeed. If no other cluster uses the range, go on without NetBox: kubectl -n ${namespace} annotate ipaddresspool ${pool} clarion.dev/netbox-spare-`,
+    `let a sync by \`clarion netbox\` succeed. ${withoutNetBoxRemedy(`kubectl -n ${namespace} annotate ipaddresspool ${pool} clarion.dev/netbox-spare-`)}`,
   PoolChanged: ({ from }) => `nothing to do if it should move. To keep its address, let it request pool ${from}`,
   // The Service requests either other IPs, or a reservation that lacks its present IP. An empty `requestedIps` means the latter.
   RequestChanged: ({ asked: requestedIps }) =>
@@ -109,8 +113,11 @@ const REFUSAL_REMEDIES: Remedies = {
   FactsIncomplete: () => 'fix the objects that cannot be read: the log of the controller names them',
   PoolJustGone: () =>
     'undo the change, or add the address to another pool, or wait: it is released after the controller’s --release-delay-seconds',
-  MassReleaseHeld: ({ token }, namespace) =>
-    `undo the change of pools, reservations or labels, or confirm: kubectl annotate namespace ${namespace} clarion.dev/confirm-release=${token} --overwrite`,
+  MassReleaseHeld: ({ cause, token }, namespace) => {
+    const confirm = `kubectl annotate namespace ${namespace} clarion.dev/confirm-release=${token} --overwrite`
+    if (cause === 'OutsidePools') return `${KEEP_HELD_IPS[cause]}, or confirm: ${confirm}`
+    return cause === 'NoPools' ? `${KEEP_HELD_IPS[cause]}, or leave the Services without IPs: ${confirm}` : KEEP_HELD_IPS[cause]
+  },
   OtherAllocatorActive: () => 'stop the other controller, MetalLB’s or another of this class',
 }
 

@@ -2,8 +2,8 @@
 import type { ClusterFacts } from '@clarion/cluster'
 import { type Configuration, coverage, poolOfAll, type ServiceView } from '@clarion/core'
 import type { ClusterConnection } from '../cluster/connection.ts'
-import type { Workload } from '../cluster/service-objects.ts'
 import { nameSome } from '../cluster/speaker-answers.ts'
+import type { Workload } from '../cluster/workloads.ts'
 import type { Reason } from './explanation.ts'
 import { nodeOf, STOP_OTHER_LOAD_BALANCER } from './foreign-addresses.ts'
 

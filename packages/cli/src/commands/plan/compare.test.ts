@@ -108,7 +108,14 @@ The addresses of these Services depend on the order of events: shop/next
   })
 
   test('a deleted pool takes the address, which the guard would block', async () => {
-    const report = await planned(LIVE, ALL, true)
+    const uid = (await testCluster(LIVE)).facts.services.get('shop/web')?.uid
+    const spec = { address: '192.0.2.128', pool: 'lan', holders: [{ namespace: 'shop', name: 'web', uid }] }
+    const metadata = { name: 'v4-192-0-2-128', uid: 'claim' }
+    const claims = {
+      [metadata.name]: JSON.stringify({ apiVersion: 'clarion.dev/v1alpha1', kind: 'AddressClaim', metadata, spec }),
+    }
+    const [cluster, manifests] = await Promise.all([testCluster(LIVE, {}, [], claims), testCluster(ALL)])
+    const report = compareClusters(cluster.facts, overlay(cluster.facts, manifests.facts, true), OPTIONS)
     const inOther = expect.stringContaining('annotate namespace other ')
     expect(report.changes).toMatchObject([
       { service: 'shop/web', change: 'Held', problem: 'LosesAddress', no: { why: 'MassReleaseHeld', remedy: inOther } },

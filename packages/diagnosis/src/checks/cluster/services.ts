@@ -4,21 +4,22 @@
  * these rules need could not be listed, so the result is unreliable.
  */
 
-import { isOurs, readUnanswered, type ServiceView, unansweredBecause } from '@clarion/core'
+import { isOurs, overwriterRemedy, readUnanswered, type ServiceView, unansweredBecause } from '@clarion/core'
 import { cidrContains, type Ip } from '@clarion/inet'
 import { EXTERNAL_IPS_HINT } from '@clarion/kinds'
 import { countOf } from '@clarion/ui'
 import type { ClusterConnection } from '../../cluster/connection.ts'
 import { awaitsFirstPool } from '../../cluster/decide.ts'
 import { ifRead } from '../../cluster/reading.ts'
-import type { Workload } from '../../cluster/service-objects.ts'
 import { statusesOf } from '../../cluster/statuses.ts'
+import type { Workload } from '../../cluster/workloads.ts'
 import type { Evidence } from '../../evidence/evidence.ts'
-import { areOwnersKnown, hasOtherAnnouncer, listUnannounced } from '../../evidence/survey.ts'
+import { areOwnersKnown, hasNoLeader, hasOtherAnnouncer, listUnannounced } from '../../evidence/survey.ts'
 import { findConflict, findIdleExternalIps, findUnserved } from '../../reports/address-faults.ts'
 import { computedPart } from '../../reports/announcement-part.ts'
 import { bgpPart } from '../../reports/bgp-part.ts'
 import { type Reason, usesLayer2 } from '../../reports/explanation.ts'
+import { nodeOf } from '../../reports/foreign-addresses.ts'
 import { describeUnannounced } from '../../reports/unannounced.ts'
 import { nameNodes } from '../../words/name-nodes.ts'
 import { type Finding, note, ok, problem, skipped, warning } from '../finding.ts'
@@ -148,6 +149,20 @@ export function findRefused({ connection, allocation: { isBlind, config, service
     const reason = ips.length > 0 ? refusals.get(key) : undefined
     if (reason === undefined || reason.why === 'MassReleaseHeld') return []
     return { level: 'problem', name: key, is: 'service', state: 'request refused', ...reason }
+  })
+}
+
+/**
+ * Finds the Services whose IP another load balancer writes. The usual fix, to add the IP to a pool, would let two nodes answer for it.
+ * Without a leader nobody replaces such an IP, so it may be left from a migration. The IP of a node has a fix of its own.
+ */
+export function findOverwritten({ connection, overwriters }: Evidence): readonly Finding[] {
+  if (hasNoLeader(connection)) return []
+  return [...overwriters].flatMap(([name, { manager, ip }]) => {
+    if (nodeOf(ip, connection.facts.nodes) !== undefined) return []
+    const message = `${manager} writes its status too, and no pool has ${ip}`
+    const remedy = `${overwriterRemedy(manager)}. Put that IP into a pool only when nothing else announces it`
+    return { ...problem(message, remedy), name, is: 'service', state: 'status overwritten', why: 'StatusOverwritten' }
   })
 }
 

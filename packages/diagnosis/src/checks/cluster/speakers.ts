@@ -16,6 +16,11 @@ const STARTS_WITHIN_MS = 30_000
 /** A speaker's reason for not being ready begins with this text if a peer has another gossip key. The peer's IP follows. */
 const OTHER_KEY_PREFIX = 'OtherGossipKey: '
 
+const NODE_NOT_READY = {
+  message: 'Kubernetes reports the node as not ready',
+  remedy: 'check the node: its power, network and kubelet',
+}
+
 interface NodeFault extends Omit<Finding, 'level'> {
   /** The key of the entry in `CHECKS` (../table.ts) that reports the fault. */
   readonly kind: 'gossip-key' | 'speaker' | 'lost' | 'link'
@@ -47,12 +52,7 @@ function evaluateMachine(
   const lostNode = { kind: 'lost', state: 'lost', since: lost?.since ?? null } as const
   if (lost !== null && hasLostAllLinks(links))
     return { ...lostNode, message: 'none of its interfaces has a carrier', remedy: standingRemedy('LinksCut') }
-  if (!hasSpeakerAnswered && connection.facts.nodes.get(name)?.notReady)
-    return {
-      ...lostNode,
-      message: 'Kubernetes reports the node as not ready',
-      remedy: 'check the node: its power, network and kubelet',
-    }
+  if (!hasSpeakerAnswered && connection.facts.nodes.get(name)?.notReady) return { ...lostNode, ...NODE_NOT_READY }
   if (!hasSpeakerAnswered && pod?.stoppedBy !== undefined)
     return { kind: 'speaker', state: 'speaker down', ...describeStop('speaker', pod.stoppedBy, connection.settings) }
   if (lost !== null)
@@ -153,7 +153,7 @@ export function findOutsiders(pairs: readonly (readonly [string, string])[]): re
 
 /**
  * Finds the nodes that lack a speaker. An operator may keep speakers off a node on purpose, so a pod counts as missing only where
- * the DaemonSet wants one, or if none runs at all.
+ * the DaemonSet wants one, or if none runs at all. A node that is not ready is lost, and tolerating its taints would not help.
  */
 function findMissingPods({ connection, neighbours }: Evidence): readonly NodeFault[] {
   const wantedNodes = isUnread(neighbours) ? undefined : findWantedNodes(connection, neighbours)
@@ -163,20 +163,15 @@ function findMissingPods({ connection, neighbours }: Evidence): readonly NodeFau
     facts.speakers.size === 0
       ? `see the DaemonSet’s events for causes such as PodSecurity: ${events}. If another program announces, delete the advertisements`
       : `add the node’s taints to speaker.tolerations, check speaker.nodeSelector, or read the events: ${events}`
+  const podless = { kind: 'speaker', state: 'no speaker', message: 'the DaemonSet has no running pod there', remedy } as const
+  const lost = { kind: 'lost', state: 'lost', ...NODE_NOT_READY } as const
   return listNodesWithoutSpeaker(connection)
     .filter((name) => facts.speakers.size === 0 || wantedNodes?.has(name))
-    .map((name) => ({
-      kind: 'speaker',
-      name,
-      is: 'node',
-      state: 'no speaker',
-      message: 'the DaemonSet has no running pod there',
-      remedy,
-    }))
+    .map((name) => ({ name, is: 'node', ...(facts.nodes.get(name)?.notReady ? lost : podless) }))
 }
 
 export function findLoneSpeaker({ connection }: Evidence): readonly Finding[] {
-  const speakerless = connection.facts.speakers.size === 1 ? listNodesWithoutSpeaker(connection) : []
+  const speakerless = connection.facts.speakers.size === 1 ? listReadyNodesWithoutSpeaker(connection) : []
   const message = 'only one node has a speaker, so no other can take over its IPs'
   return speakerless.length === 0 ? [] : [warning(message, `if ${nameSome(speakerless)} should take over, ${RUN_SPEAKER}`)]
 }
@@ -189,13 +184,17 @@ function listNodesWithoutSpeaker(connection: Evidence['connection']): readonly s
   return [...facts.nodes.keys()].filter((name) => !served.has(name)).sort()
 }
 
+const listReadyNodesWithoutSpeaker = (connection: Evidence['connection']): readonly string[] =>
+  listNodesWithoutSpeaker(connection).filter((name) => !connection.facts.nodes.get(name)?.notReady)
+
 export function describeSpeakers({ connection, speakers, neighbours }: Evidence): readonly Finding[] {
   if (hasOtherAnnouncer(connection))
     return [ok('there is no speaker and no advertisement, so another program must announce the addresses')]
   const { unread } = connection
   const speakerless = listNodesWithoutSpeaker(connection)
+  const avoided = listReadyNodesWithoutSpeaker(connection)
   const others =
-    speakerless.length === 0 ? '' : `. None runs on ${nameSome(speakerless)}: see speaker.tolerations and speaker.nodeSelector`
+    avoided.length === 0 ? '' : `. None runs on ${nameSome(avoided)}: see speaker.tolerations and speaker.nodeSelector`
   const names = speakers.nodes.map(({ name }) => name)
   const findings: Finding[] = []
   if (unread.has('Node') || unread.has('Pod'))

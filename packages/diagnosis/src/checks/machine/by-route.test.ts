@@ -97,7 +97,7 @@ describe('a ping by the kernel’s routing', () => {
     const other = new Error(
       "The module 'raw.node'\nwas compiled against a different Node.js version using\nNODE_MODULE_VERSION 137.",
     )
-    expect(await failure(refusing(other))).toMatch(/^the addon of raw-socket is for another Node than \d+\.\d+\.\d+$/)
+    expect(await failure(refusing(other))).toMatch(/^the addon of raw-socket needs Node 24, and this is \d+\.\d+\.\d+$/)
     expect(await failure(refusing(new Error('libstdc++.so.6:\nno such file')))).toMatch(
       /does not load: libstdc\+\+\.so\.6: no such file$/,
     )

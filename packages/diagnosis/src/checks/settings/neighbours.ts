@@ -196,8 +196,8 @@ function healthPortFindings(router: Container | undefined, cilium: CiliumConfig 
 }
 
 /**
- * Notes the settings with which a speaker cannot wait for Cilium's agent by its taint. Cilium's chart always writes the taint's
- * name, but `set-cilium-node-taints` only if it is on.
+ * Notes the settings that keep a speaker from waiting for Cilium's agent after a boot. The speaker waits while Cilium taints the node.
+ * A configuration from Cilium's chart always has the taint's name, and it lacks `set-cilium-node-taints` if tainting is off.
  */
 function taintFindings(config: CiliumConfig, speaker: Container | undefined): readonly Finding[] {
   const taint = config['agent-not-ready-taint-key']

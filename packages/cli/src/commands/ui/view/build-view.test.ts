@@ -4,7 +4,6 @@ import { bgpWords } from '@clarion/core'
 import { readRoute, SUBJECT_KINDS, type Subject, type View } from '@clarion/ui'
 import { expect, test } from '@jest/globals'
 import type { LiveConnection } from '../../../../../diagnosis/src/cluster/follow-cluster.ts'
-import { readWorkloads, type Workload } from '../../../../../diagnosis/src/cluster/service-objects.ts'
 import { FakeApi } from '../../../../../diagnosis/src/cluster/testing/fake-api.ts'
 import {
   AT,
@@ -16,6 +15,7 @@ import {
   serviceYaml,
   testCluster,
 } from '../../../../../diagnosis/src/cluster/testing/test-cluster.ts'
+import { readWorkloads, type Workload } from '../../../../../diagnosis/src/cluster/workloads.ts'
 import { NOT_INSPECTED } from '../../../../../diagnosis/src/evidence/evidence.ts'
 import type { Move, NodeReport, SpeakersReport } from '../../../../../diagnosis/src/feed/report.ts'
 import { type OwnerReport, reportOwners } from '../../../../../diagnosis/src/reports/owners.ts'
@@ -241,6 +241,12 @@ test('pools stand by need of attention and then by use, and the busiest is never
   ])
 })
 
+test('a dual-stack pool takes one of the unfolded places', async () => {
+  const pools = [1, 2, 3, 4, 5].map((n) => poolYaml(`p${n}`, `10.${n}.0.0/24', '2001:db8:${n}::/120`))
+  const shown = await view(pools.join(''))
+  expect(shown.pools.filter(({ isFolded }) => isFolded).map(({ name }) => name)).toEqual(['p5', 'p5'])
+})
+
 test.each([
   ['', 'new web api db six'],
   ['sort=Service', 'db api new six web'],
@@ -447,4 +453,9 @@ test('if the allocation cannot be computed, the details of a pool say so, and th
   const note = 'Objects that these details need cannot be read.'
   expect((await describeSubject({ kind: 'pool', name: 'lan' }, blind, HERE)).notes).toEqual([note])
   expect((await describeSubject({ kind: 'node', name: 'n1' }, blind, HERE)).notes).not.toContain(note)
+})
+
+test('the details of a cordoned node do not say that it gives way, because that depends on a flag', async () => {
+  const cordoned = await survey(POOL.replace('kind: Node,', 'kind: Node, spec: {unschedulable: true},'))
+  expect((await describeSubject({ kind: 'node', name: 'n1' }, cordoned, HERE)).notes[0]).toBe('It is cordoned.')
 })

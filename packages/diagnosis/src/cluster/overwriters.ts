@@ -1,0 +1,51 @@
+/** Finds the other load balancers that keep writing an IP outside the pools into the status of a Service. */
+import { readOverwriter, type ServiceKey, type ServiceView } from '@clarion/core'
+import { cidrContains, type Ip } from '@clarion/inet'
+import * as z from 'zod'
+import { mapInBatches } from './batches.ts'
+import type { ClusterConnection } from './connection.ts'
+import type { Decided } from './decide.ts'
+import { openLists } from './service-objects.ts'
+
+const event = z.object({ involvedObject: z.object({ uid: z.string().optional() }), message: z.string().default('') })
+
+export interface Overwriter {
+  /** The program's name as a field manager. */
+  readonly manager: string
+  /** The IP outside the pools, which the Service shows or requests. */
+  readonly ip: Ip
+}
+
+/**
+ * Names the other writer of each Service that shows or requests an IP outside the pools. It needs two sources. The event
+ * StatusOverwritten expires after an hour, and not every account may list it. The Service's managedFields name the writer only while
+ * its IP is in the status, which is nearly always once the controller has backed off.
+ */
+export async function readOverwriters(
+  { client, facts }: ClusterConnection,
+  services: readonly ServiceView[],
+  { config, releaseHold }: Pick<Decided, 'config' | 'releaseHold'>,
+): Promise<ReadonlyMap<ServiceKey, Overwriter>> {
+  // Before the first pool and during a hold, the controller leaves other programs' IPs in place, so those prove no fight.
+  if (client === undefined || !config?.pools.length) return new Map()
+  const unheld = services.filter(({ key }) => !releaseHold?.lost.has(key))
+  const list = openLists(client)
+  const isForeign = (ip: Ip): boolean =>
+    !facts.claims.has(ip) && !config.pools.some(({ cidrs }) => cidrs.some((cidr) => cidrContains(cidr, ip)))
+
+  async function readManagerFromEvent({ namespace, uid }: ServiceView): Promise<string | undefined> {
+    const events = await list(`/api/v1/namespaces/${namespace}/events?fieldSelector=reason%3DStatusOverwritten`, event)
+    const own = events?.filter(({ involvedObject }) => involvedObject.uid === uid)
+    return own?.flatMap(({ message }) => readOverwriter(message) ?? []).at(-1)
+  }
+
+  const suspects = unheld.flatMap((service) => {
+    const ip = [...service.ips, ...service.request.ips].find(isForeign)
+    return ip === undefined ? [] : { service, ip }
+  })
+  const found = await mapInBatches(suspects, async ({ service, ip }) => {
+    const manager = (await readManagerFromEvent(service)) ?? (service.ips.includes(ip) ? service.otherWriter : undefined)
+    return manager === undefined ? [] : [[service.key, { manager, ip }] as const]
+  })
+  return new Map(found.flat())
+}
