@@ -50,7 +50,12 @@ export async function assertAgreement(site: Site, { service = 'web', is, allSay 
   if (problems.some(({ check }) => !NOT_ON_PAGE.includes(check))) assert.equal(page.verdict.level, 'bad', said.page)
   const hasCause = doctor.findings.some(({ cause, message }) => cause !== undefined && message.includes(key))
   for (const need of page.needs.filter(({ names }) => ofCluster.length > 0 && names.some(({ text }) => text === key)))
-    assert.ok(need.helps.includes('its cause') ? hasCause : ofCluster.some(({ remedy }) => remedy === need.helps), said.page)
+    assert.ok(
+      need.helps.includes('its cause')
+        ? hasCause
+        : ofCluster.some(({ remedy }) => remedy === [need.helps, need.command ?? []].flat().join(' ')),
+      said.page,
+    )
 
   const hasNoIp = explained.addresses.length === 0
   const attempt = isDown || hasNoIp ? { result: 'Failed', place: null } : doctor.connections.find((one) => one.service === key)

@@ -7,7 +7,7 @@ import { whyNoKubectl } from '../kubernetes/kubectl.ts'
 import { CONNECTION_ROWS } from './connection-rows.ts'
 import { GUIDE_ROWS } from './guide-rows.ts'
 import { HEALTHY_ROWS, ODD_ROWS } from './healthy-rows.ts'
-import { HOLD_ROWS } from './hold-rows.ts'
+import { POOLS_DELETED } from './hold-rows.ts'
 import { INSTALLATION_ROWS } from './installation-rows.ts'
 import { addShop } from './row.ts'
 import { SERVICE_ROWS } from './service-rows.ts'
@@ -15,7 +15,7 @@ import { testRows } from './table.ts'
 
 describe('clarion doctor', { skip: whyNoLan() ?? whyNoKubectl() ?? false }, () => {
   const quick = [...INSTALLATION_ROWS, ...CONNECTION_ROWS].filter(({ isQuick }) => isQuick)
-  const rows = [...SERVICE_ROWS, ...HOLD_ROWS, ...quick, ...HEALTHY_ROWS]
+  const rows = [...SERVICE_ROWS, POOLS_DELETED, ...quick, ...HEALTHY_ROWS]
   const table = testRows(rows, (process.env.CLARION_ROW ?? process.env.CLARION_LONG) !== undefined)
   table.testFromEverywhere([...ODD_ROWS, ...GUIDE_ROWS].filter(({ isQuick }) => isQuick))
 

@@ -7,7 +7,7 @@ import { type PlainObject, textAt } from '../../../packages/kinds/src/plain.ts'
 import { MERGE, METALLB_AT, SERVICES_AT } from '../support/lane.ts'
 import { listOf } from '../support/stage.ts'
 import { byHand, command, edit, type Fix } from './fix.ts'
-import { installBeforeFirstPool, takeOverIps } from './hold-rows.ts'
+import { BEFORE_FIRST_POOL, installBeforeFirstPool, takeOverIps } from './hold-rows.ts'
 import { configure, peerWithRouter, routeFarNetwork, together } from './network.ts'
 import {
   addShop,
@@ -341,4 +341,5 @@ export const ODD_ROWS: readonly Omit<Row, 'is'>[] = [
     ),
     arrange: installBeforeFirstPool,
   },
+  BEFORE_FIRST_POOL,
 ]

@@ -40,32 +40,30 @@ export async function takeOverIps(site: Site): Promise<void> {
   stopFormerBalancer(site)
 }
 
-export const HOLD_ROWS: readonly Row[] = [
-  {
-    name: 'a migration has no pool yet, and the owner of a Service follows its event',
-    is: 'warned',
-    service: 'shop',
-    says: /^(?!.*confirm-release).*WARNING +configuration +there is no IPAddressPool/s,
-    followsEvent: 'MassReleaseHeld',
-    fix: edit(
-      /^create an IPAddressPool in [^.]+\. If Services already have IPs, put those into it, and then stop any other/,
-      takeOverIps,
-    ),
-    arrange: installBeforeFirstPool,
+export const BEFORE_FIRST_POOL: Omit<Row, 'is'> = {
+  name: 'a migration has no pool yet, and the owner of a Service follows its event',
+  service: 'shop',
+  says: /^(?!.*confirm-release).*WARNING +configuration +there is no IPAddressPool/s,
+  followsEvent: 'MassReleaseHeld',
+  fix: edit(
+    /^create an IPAddressPool in [^.]+\. If Services already have IPs, put those into it, and then stop any other/,
+    takeOverIps,
+  ),
+  arrange: installBeforeFirstPool,
+}
+
+export const POOLS_DELETED: Row = {
+  name: 'all pools are deleted, and the owner of a Service follows its event',
+  is: 'at risk',
+  service: 'shop',
+  says: /configuration +default\/shop, default\/web: release held.*restore the deleted pools, or leave the Services without IPs/s,
+  explains: /^default\/shop is announced at/,
+  followsEvent: 'MassReleaseHeld',
+  fix: edit(/^restore the deleted pools\b/, (site) => site.restore(WEB_POOL)),
+  async arrange(site) {
+    await addShop(site)
+    await site.stage.assigned('shop')
+    await site.remove(WEB_POOL)
+    return () => site.restore(WEB_POOL)
   },
-  {
-    name: 'all pools are deleted, and the owner of a Service follows its event',
-    is: 'at risk',
-    service: 'shop',
-    says: /configuration +default\/shop, default\/web: release held.*restore the deleted pools, or leave the Services without IPs/s,
-    explains: /^default\/shop is announced at/,
-    followsEvent: 'MassReleaseHeld',
-    fix: edit(/^restore the deleted pools\b/, (site) => site.restore(WEB_POOL)),
-    async arrange(site) {
-      await addShop(site)
-      await site.stage.assigned('shop')
-      await site.remove(WEB_POOL)
-      return () => site.restore(WEB_POOL)
-    },
-  },
-]
+}

@@ -128,8 +128,12 @@ export function testRows(rows: readonly Row[], isThorough: boolean): Table {
   }
 
   /** Follows all advice for a cluster that serves its clients. They must stay served. */
-  async function followAllAdvice({ fix: own, from = 'lan' }: Omit<Row, 'is'>): Promise<void> {
-    const [advised, bystanders] = await Promise.all([collectAdvice(site, from), noteBystanders(site)])
+  async function followAllAdvice({ fix: own, from = 'lan', service = 'web', followsEvent }: Omit<Row, 'is'>): Promise<void> {
+    const collect = async (): Promise<readonly Advice[]> =>
+      followsEvent === undefined
+        ? collectAdvice(site, from)
+        : [{ remedy: await readFixOfEvent(site, service, followsEvent), place: from }]
+    const [advised, bystanders] = await Promise.all([collect(), noteBystanders(site)])
     const known = own ? [own, ...USUAL_ADVICE] : USUAL_ADVICE
     const steps = advised.map((advice) => ({ advice, fix: known.find(({ words }) => words.test(advice.remedy)) }))
     const unknown = steps.filter(({ fix }) => fix === undefined).map(({ advice }) => JSON.stringify(advice))
