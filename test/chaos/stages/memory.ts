@@ -34,8 +34,8 @@ export interface Taps {
   readonly onFrame?: MemoryNetwork['onFrame']
   readonly onEffect?: ((node: string, effect: Effect) => void) | undefined
   readonly onLog?: Trace
-  /** Returns the host that the node's speaker gets in place of this one. */
-  readonly amendHost?: ((node: string, host: MemoryHost) => MemoryHost) | undefined
+  /** Returns the host that the node's speaker gets in place of this one. `ports` are the node's NICs. */
+  readonly amendHost?: ((node: string, host: MemoryHost, ports: readonly MemoryPort[]) => MemoryHost) | undefined
 }
 
 export async function openMemoryStage(
@@ -283,7 +283,7 @@ class MemoryNode {
       gossips: true,
       args: speakerArgs(view, name),
       cluster: { ...folder, perform, synced: synced.promise, revision: () => this.#revision },
-      host: amendHost(name, memoryHost(ports)),
+      host: amendHost(name, memoryHost(ports), ports),
       transport,
       router,
       clock,
