@@ -1,4 +1,4 @@
-/** One case for each rule of calm. The judges watch all of them; these tests also say where the address is, and when. */
+/** These tests say where an address is, and when. Most repeat a fault or vary it, which the timeline of a stored history cannot do. */
 import { inElectionOrder } from '@clarion/core'
 import { ipOf, rank } from '@clarion/lab/sim/speaker'
 import { describe, expect, test } from '@jest/globals'
@@ -70,30 +70,10 @@ describe('a deaf node announces once, and the holder corrects it', () => {
     }
   })
 
-  test('at once', async () => {
-    const play = await begin(...THREE, 'gateway ipv4')
-    await play(0, `deaf ${THIRD}`)
-    await play.stage.pass(9_000)
-    const claims = play.stage.takeClaims('c1')
-    const wrong = claims.filter(({ mac }) => mac === macOf(THIRD, 0))
-    expect(wrong).toHaveLength(1)
-    expect(claims.findLast(({ at }) => at <= (wrong[0]?.at ?? 0) + 50)?.mac).toBe(macOf(FIRST, 0))
-    expect(await play(5_000, `end deaf ${THIRD}`)).toEqual([])
-  })
-
   test('also if it has started deaf', async () => {
     const play = await begin(...TWO, 'gateway ipv4', `deaf ${SECOND}`)
     expect([play.holder(), await play(5_000, `end deaf ${SECOND}`)]).toEqual([FIRST, []])
   })
-})
-
-test.each([2_000, 5_000])('a switch that reboots, and forwards %i ms after the carrier, moves nothing', async (ms) => {
-  const play = await begin(...THREE, 'gateway ipv4', `stop ${FIRST}`)
-  await play(5_000, `end stop ${FIRST}`)
-  const [cables, uplinks] = [each([FIRST, SECOND, THIRD], 'cable-out', 'lan'), each([FIRST, SECOND, THIRD], 'uplink-cut', 'lan')]
-  await play(5_000, ...cables)
-  await play(ms, ...uplinks, ...end(cables))
-  expect([await play(10_000, ...end(uplinks)), play.holder()]).toEqual([[], SECOND])
 })
 
 test.each([1_000, 1_550, 1_600, 1_650, 4_000])(
@@ -175,13 +155,6 @@ describe.each([
     for (let ms = awayMs + backMs; ms < withinMs; ms += awayMs + backMs) told.push(...(await turn()))
     expect(told).toEqual([SECOND])
   })
-})
-
-test('a node that was unplugged for long lets the later holder go first when their switch is back', async () => {
-  const play = await begin(...TWO, 'gateway ipv4')
-  expect(await play(10_000, `cable-out ${FIRST} lan`)).toEqual([SECOND])
-  await play(5_000, `cable-out ${SECOND} lan`)
-  expect(await play(10_000, ...end(each([FIRST, SECOND], 'cable-out', 'lan')))).toEqual([])
 })
 
 test('the address stays on a node whose spare card has taken it during a loss of multicast', async () => {

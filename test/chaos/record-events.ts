@@ -114,7 +114,7 @@ export class EventRecorder {
   }
 }
 
-/** Returns the sender's own holds that a heartbeat names. The recorder has no key, so it passes the frame's own code as the expected one. */
+/** Returns the sender's own holds in a heartbeat. The recorder has no key, so it passes the frame's own code as the expected one. */
 function readHolds(bytes: Uint8Array): readonly Hold[] {
   const cluster = Buffer.from(bytes.subarray(8, 16)).toString('hex')
   const heartbeat = decodeHeartbeat(bytes, cluster, { keys: [undefined], hmac: (_, signed) => bytes.subarray(signed.length) })

@@ -9,7 +9,7 @@
  *     0.30 c1,c2: told by n1 until 4.70
  *
  * The times are seconds since the wait began. A client is `told` by an announcement and its repetitions. A wait in which nothing happens
- * has no block. record-events.ts collects the events.
+ * has no block, unless it is the last. record-events.ts collects the events.
  */
 import { TIMELINE_BLOCK, waitOf } from './history.ts'
 
@@ -46,7 +46,9 @@ export function withTimeline(text: string, { waits, events }: Recording): string
     if (waitOf(line.replace(/#.*/, '').trim()) === undefined) continue
     const [from = 0, until = Infinity] = waits.slice(wait++)
     const during = inOrder.filter(({ at }) => from <= at && at < until)
-    if (wait > 1 && during.length > 0) written.push('----', ...describe(during, from, namesAddresses), '')
+    // The last block stays even if it is empty. Otherwise a history in which nothing happens would lose its timeline.
+    const isLast = wait === waits.length
+    if (isLast || (wait > 1 && during.length > 0)) written.push('----', ...describe(during, from, namesAddresses), '')
   }
   return `${written.join('\n').trimEnd()}\n`
 }
