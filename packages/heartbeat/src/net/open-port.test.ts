@@ -49,7 +49,7 @@ function lan() {
   const clock = virtualClock()
   const wire = memoryLan(clock)
   const frames: Uint8Array[] = []
-  const spy = wire.attach(aLink({ mac: mac('02:00:00:00:00:99') }))
+  const spy = wire.attach(aLink({ mac: mac('02:00:00:00:01:99') }))
   const ear = spy.open(spy.link, {
     etherType: 0x88b5,
     onFrame: ({ bytes }) => frames.push(bytes.slice()),
@@ -264,4 +264,19 @@ test('reports that its link is gone', () => {
   const { b } = pair()
   b.plug.remove()
   expect([b.told, b.say()]).toEqual([['eth0 is gone'], false])
+})
+
+test('a speaker that starts among 252 others exceeds its proofs of one second, and meets the last ones in the next', () => {
+  const { speaker, turn } = lan()
+  const newcomer = speaker(255)
+  const others = Array.from({ length: 252 }, (_, i) => speaker(i + 1))
+  const countMetAfter = (ms: number) => {
+    turn(ms)
+    for (const { told } of [newcomer, ...others]) told.length = 0
+    for (const other of others) other.say(newcomer.plug.link.mac)
+    newcomer.say()
+    turn()
+    return [newcomer, ...others].flatMap(({ told }) => told.filter((line) => line.includes(' of '))).length
+  }
+  expect([0, 100, 1_000, 100].map(countMetAfter)).toEqual([0, 500, 500, 2 * 252])
 })

@@ -29,3 +29,16 @@ test.each([
   const bond = link({ gapMs })
   expect(chooseIntervals(profileMs, [bond])(bond)).toEqual({ ms, why, sendsEveryMs: ms })
 })
+
+test.each([
+  [1, 76, [350, 490, 1_190]],
+  [2, 37, [490, 980, 2_380]],
+  [4, 17, [980, 1_890, 4_690]],
+])('with %i interfaces, verdicts slow down above %i nodes, as docs/design/guarantees.md says', (interfaces, most, times) => {
+  const verdictMs = (nodes: number) => {
+    const lan = link({ members: nodes - 1 })
+    return 3.5 * chooseIntervals(100, Array(interfaces).fill(lan))(lan).ms
+  }
+  expect([most, most + 1].map(verdictMs)).toEqual([350, 420])
+  expect([50, 100, 250].map(verdictMs)).toEqual(times)
+})

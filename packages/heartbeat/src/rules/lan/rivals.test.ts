@@ -127,3 +127,27 @@ test('a NIC yields to a better NIC of its own node that answers too, and has the
   expect(on.pass(1_500).filter((event) => event.endsWith(`again ${VIP}`))).toHaveLength(1)
   expect(on.stateOf(VIP)).toBe('OtherSpeakerAnswers')
 })
+
+test('a check is extended for three better candidates that are not heard, and no further', () => {
+  const answeredAfterMs = (count: number) => {
+    const better = Array.from({ length: count }, (_, i) => `b${i}`)
+    const { on } = stage('member', { candidates: [...better, 'a'] })
+    for (const node of better) on.members.set(node, true)
+    on.take(VIP)
+    return Number.parseInt(on.pass(3_000).find((line) => line.includes('announce')) ?? '', 10)
+  }
+  expect([2, 3, 4].map(answeredAfterMs)).toEqual([900, 1_200, 1_200])
+})
+
+test.each([
+  [100, 'OtherSpeakerAnswers'],
+  [101, 'Answers'],
+])('a speaker without metadata that is number %i in the list of pods leaves this node with: %s', (position, state) => {
+  const { on, bAnswers } = stage('listed')
+  on.pods.clear()
+  for (let i = 2; i < position; i++) on.pods.set(`198.51.100.${i}`, `n${i}`) // This node's own address is probed first.
+  on.pods.set(IP_OF_B, 'b')
+  bAnswers()
+  on.take(VIP)
+  expect(on.watch(5_000).at(-1)).toBe(state)
+})

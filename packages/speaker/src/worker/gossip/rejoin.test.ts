@@ -64,3 +64,16 @@ test.each([
         .sort(),
     ).toEqual(all)
 })
+
+test('one round dials 32 missing peers, and the next one dials the rest', async () => {
+  const clock = virtualClock()
+  const peers = Array.from({ length: 33 }, (_, i) => ipOf(i + 1))
+  const members: { address: string }[] = []
+  const list = { members: () => members, join: async ([address = '']) => members.push({ address }) } as unknown as Memberlist
+  const ignored = { onOtherKey: () => {}, onGrace: () => {} }
+  createRejoin({ node: 'a', clock, random: () => 0.5, memberlist: () => list, peers: () => peers, ...ignored }).start()
+  await clock.pass(5_100)
+  expect(members).toHaveLength(32)
+  await clock.pass(5_000)
+  expect(members.map(({ address }) => address).sort()).toEqual(peers.toSorted())
+})
