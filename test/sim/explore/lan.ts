@@ -127,9 +127,9 @@ export class SmallLan {
     const entry = { address: ADDRESS, candidates, wanted: candidates, rankedBy: ADDRESS, links: new Set([LINK]) }
     const isUnheard = (other: string) => other !== node.name && node.rules?.livesOn(LINK, other) === false
     const needsCheck = (_link: number, _address: Ip, isVacant: boolean) => isVacant && candidates.some(isUnheard)
-    const silenceOn = () => (node.isChecking ? ({ why: 'BeingChecked', until: now } as const) : undefined)
+    const withholdingOn = () => (node.isChecking ? ({ why: 'BeingChecked', until: now } as const) : undefined)
     node.isChecking = false
-    node.rules = new Failover({ node: node.name, heartbeat, needsCheck, silenceOn, ...options })
+    node.rules = new Failover({ node: node.name, heartbeat, needsCheck, withholdingOn, ...options })
     this.#showLink(node)
     this.#call(node, (rules) => rules.setMembers({ isAlive: () => true, sendsHeartbeats: () => true }, now))
     this.#call(node, (rules) => rules.applyTable([{ do: 'set', entry }], now))

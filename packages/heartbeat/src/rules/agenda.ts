@@ -1,76 +1,111 @@
 /**
- * The work queue of one link: which addresses to settle (decide again) next. These are the addresses whose facts have changed, and those
- * whose wait is over. All others are also resynced in turn, because a decision can change with time alone.
+ * The work queue of one link: which addresses to decide again next. A tick decides only a few, so that heartbeats still leave on time while
+ * thousands of addresses move. The order is:
+ *
+ * 1. the queued addresses that clients have lately asked for,
+ * 2. the other queued addresses, whose facts have changed,
+ * 3. the addresses whose postponed step is due.
+ *
+ * All addresses are also resynced in turn, because a decision can change with time alone, as when a failback becomes due.
  */
 import type { Ip } from '@clarion/inet'
 import type { Step } from './contest.ts'
-import { SETTLE_ROUND_MS } from './timing.ts'
 
-/** One call of `takeDue` or `takeTurn` yields at most this many addresses. */
+/** One call of `takeDue` or `takeResync` yields at most this many addresses. */
 const MAX_PER_TICK = 50
+/** The resync aims to visit all addresses within this time. With thousands of them, MAX_PER_TICK makes it longer. */
+const RESYNC_MS = 2_000
 
-/** A postponed step. `since` is when it was first decided, and `until` is when it is due. */
+/** A step, to take an address or to stop answering for it, that is decided but not due before `until`. */
 interface Wait {
   readonly why: Step['why']
-  readonly since: number
+  readonly decidedAt: number
   readonly until: number
 }
 
 export class Agenda {
-  /** The addresses to settle as soon as this speaker is allowed to take addresses on the link. */
-  readonly due = new Set<Ip>()
-  /** The addresses for which a step (take or stop) is decided, but must still wait. waits.ts says how long. */
-  readonly waits = new Map<Ip, Wait>()
-  /** The due addresses that clients have recently requested. They are settled first. */
+  readonly #queue = new Set<Ip>()
+  /** The queued addresses that go first. */
   readonly #urgent = new Set<Ip>()
+  readonly #waits = new Map<Ip, Wait>()
   /** All announced addresses. Only the keys are used. */
   readonly #table: ReadonlyMap<Ip, unknown>
-  /** The position of the periodic resync in `#table`. */
-  #round: Iterator<Ip> = [].values()
+  /** The position of the resync in `#table`. */
+  #resync: Iterator<Ip> = [].values()
 
   constructor(table: ReadonlyMap<Ip, unknown>) {
     this.#table = table
   }
 
-  get isEmpty(): boolean {
-    return this.due.size === 0 && this.waits.size === 0
+  // The queue
+
+  get hasQueued(): boolean {
+    return this.#queue.size > 0
   }
 
-  /** Returns since when the address has been waiting for a step with this cause. A step with another cause starts a new wait. */
-  waitsSince(address: Ip, why: Step['why']): number | undefined {
-    const wait = this.waits.get(address)
-    return wait?.why === why ? wait.since : undefined
+  enqueue(address: Ip): void {
+    this.#queue.add(address)
   }
 
-  /** Moves a due address ahead of the backlog, which can take seconds to work off. */
+  dequeue(address: Ip): void {
+    this.#queue.delete(address)
+  }
+
+  /** Moves a queued address ahead of the others, which can take seconds to work off. */
   hurry(address: Ip): void {
-    if (this.due.has(address)) this.#urgent.add(address)
+    if (this.#queue.has(address)) this.#urgent.add(address)
   }
 
-  /** Removes and yields the next due addresses. Those whose wait is over become due only once the backlog is empty. */
+  // Postponed steps
+
+  get hasWaits(): boolean {
+    return this.#waits.size > 0
+  }
+
+  /** Returns when the postponed step with this cause was first decided. A step with another cause starts a new wait. */
+  decidedAt(address: Ip, why: Step['why']): number | undefined {
+    const wait = this.#waits.get(address)
+    return wait?.why === why ? wait.decidedAt : undefined
+  }
+
+  postpone(address: Ip, wait: Wait): void {
+    this.#waits.set(address, wait)
+  }
+
+  cancelWait(address: Ip): void {
+    this.#waits.delete(address)
+  }
+
+  cancelAllWaits(): void {
+    this.#waits.clear()
+  }
+
+  // Taking work
+
+  /** Removes and yields the next addresses. The caller may queue further ones meanwhile. */
   *takeDue(now: number): Iterable<Ip> {
-    if (this.due.size === 0) for (const [address, { until }] of this.waits) if (until <= now) this.due.add(address)
-    for (const address of this.#listDue().take(MAX_PER_TICK)) {
-      this.due.delete(address)
+    if (!this.hasQueued) for (const [address, { until }] of this.#waits) if (until <= now) this.#queue.add(address)
+    for (const address of this.#urgentFirst().take(MAX_PER_TICK)) {
+      this.#queue.delete(address)
       yield address
     }
   }
 
-  /** Yields the next addresses of the periodic resync. Their number is in proportion to the time since the last call. */
-  *takeTurn(elapsedMs: number): Iterable<Ip> {
-    const share = Math.min(1, elapsedMs / SETTLE_ROUND_MS)
+  /** Yields the next addresses of the resync. Their number is in proportion to the time since the last call. */
+  *takeResync(elapsedMs: number): Iterable<Ip> {
+    const share = Math.min(1, elapsedMs / RESYNC_MS)
     for (let left = Math.min(MAX_PER_TICK, Math.ceil(this.#table.size * share)); left > 0; left--) {
-      const next = this.#round.next()
+      const next = this.#resync.next()
       if (!next.done) yield next.value
-      else this.#round = this.#table.keys()
+      else this.#resync = this.#table.keys()
     }
   }
 
-  *#listDue(): Generator<Ip> {
+  *#urgentFirst(): Generator<Ip> {
     for (const address of this.#urgent) {
       this.#urgent.delete(address)
-      if (this.due.has(address)) yield address
+      if (this.#queue.has(address)) yield address
     }
-    yield* this.due
+    yield* this.#queue
   }
 }

@@ -5,6 +5,7 @@ import type { AddressCandidates, ElectionOptions, Speaker } from './contest.ts'
 import type { HeartbeatEffect } from './effects.ts'
 import type { Failbacks } from './failbacks.ts'
 import type { Probes } from './lan/probes.ts'
+import type { StandIns } from './stand-ins.ts'
 
 /** The owner of an address according to MetalLB's gossip election (gossip-rule.ts), and since when it has been the owner. */
 export interface ByGossip {
@@ -69,6 +70,7 @@ export interface Common {
    */
   readonly needsProbes: (purpose: 'verdict' | 'isolation') => boolean
   readonly failbacks: Failbacks
+  readonly standIns: StandIns
   /** Reports that the owner of the address may have changed. This causes a `review` effect. */
   readonly markDirty: (address: Ip) => void
   readonly emit: (effect: HeartbeatEffect) => void

@@ -1,7 +1,7 @@
 /**
  * Probes the default gateway of one link by ARP or NDP. An answer shows that this node is on the clients' side of any network split.
  *
- * reception.ts decides when to probe, and side.ts draws the conclusions. Every probe needs room in the link's ARP budget (lan/probes.ts).
+ * link-checks.ts decides when to probe, and side.ts draws the conclusions. Every probe needs room in the link's ARP budget (lan/probes.ts).
  */
 import type { Common } from './common.ts'
 import { CHECK_GATEWAY_EVERY_MS, LONG_AGO, PROBE_GATEWAY_EVERY_INTERVALS, unhurried } from './timing.ts'

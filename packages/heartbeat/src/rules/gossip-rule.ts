@@ -5,6 +5,7 @@
 import type { Ip } from '@clarion/inet'
 import type { Heartbeat, NodeId } from '../wire/heartbeat.ts'
 import type { ByGossip, Common, GossipMembers } from './common.ts'
+import { HAND_OVER_MS } from './timing.ts'
 
 /** When this many senders of heartbeats are remembered, those that are neither candidates nor members any more are forgotten. */
 const MAX_HEARD = 1_000
@@ -73,4 +74,34 @@ export class GossipRule {
     else this.owners.set(address, { owner, since: now })
     return true
   }
+}
+
+/** The state of one address on one link. */
+export interface OnOwnLink {
+  readonly isHeld: boolean
+  /** The link has a carrier, and this speaker is ready and not leaving. */
+  readonly isServing: boolean
+  /** When another machine last announced the address while we held it. */
+  readonly announcedByOtherAt: number
+}
+
+/** A successor's announcement counts even if it arrives this long before gossip tells us that the address has moved. */
+const EARLY_ANNOUNCEMENT_MS = 500
+
+/** Returns what one link must do to follow the election, or undefined for nothing. */
+export function followGossip(
+  { self, byGossip, electsByHeartbeat }: Pick<Common, 'self' | 'byGossip' | 'electsByHeartbeat'>,
+  address: Ip,
+  { isHeld, isServing, announcedByOtherAt }: OnOwnLink,
+  now: number,
+): 'take' | 'stop' | undefined {
+  const { owner, since = now } = byGossip.get(address) ?? {}
+  if (owner === self.node) return !isHeld && isServing ? 'take' : undefined
+  if (!isHeld) return undefined
+  // A leaving speaker answers until its successor announces the address (link-rules.ts), or until its process ends.
+  if (self.leaving) return undefined
+  if (!electsByHeartbeat) return 'stop'
+  // The successor may learn of the change after us, so we keep answering until it announces the address, or for HAND_OVER_MS.
+  const hasSuccessorAnnounced = announcedByOtherAt >= since - EARLY_ANNOUNCEMENT_MS
+  return hasSuccessorAnnounced || now - since > HAND_OVER_MS ? 'stop' : undefined
 }

@@ -53,7 +53,7 @@ test.each([
   expect(watch(health)(190_000, ours, failing(...theirs))).toBe(verdict)
   const isSick = verdict.endsWith('RanksLast')
   expect(health.isSick(190_000)).toBe(isSick)
-  expect([190_000, 230_000, 231_000].map((at) => health.hasCaughtUp(at))).toEqual([false, isSick, false])
+  expect([190_000, 230_000].map((at) => health.isWorse(at))).toEqual([isSick, false])
 })
 
 test('a check that has never passed here counts only beside a node that passes it', () => {
@@ -127,7 +127,7 @@ test('a restart of the better node changes nothing, and after its own failure th
 test('a node that only reports keeps its failback', () => {
   const health = new Health(false)
   expect(watch(health)(7_000, [FORWARDING], failing())).toBe('ForwardingOff ReportOnly')
-  expect([health.hasCaughtUp(7_000), health.hasCaughtUp(80_000)]).toEqual([false, false])
+  expect(health.isWorse(7_000)).toBe(false)
 })
 
 test('a reason that ranks the node last hides one that does not', () => {

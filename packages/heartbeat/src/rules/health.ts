@@ -10,14 +10,24 @@
  * less healthy than any other.
  */
 import { CHECK_BITS, type Heartbeat } from '../wire/index.ts'
-import {
-  BETTER_NODE_COUNTS_MS,
-  FORWARDING_FAILURE_DELAY_MS,
-  LATE_REPORT_MS,
-  LONG_AGO,
-  PROXY_FAILURE_DELAY_MS,
-  PROXY_RESTART_MS,
-} from './timing.ts'
+import { LONG_AGO } from './timing.ts'
+
+/**
+ * A node without forwarding is sick after this time beside a healthier one. The check runs every 2 s, so all nodes notice a common fault
+ * before one is sick.
+ */
+const FORWARDING_FAILURE_DELAY_MS = 6_000
+/** A failing kube-proxy or a stale watch cache is reported after this time. A booted node without Service rules may then be sick. */
+const PROXY_FAILURE_DELAY_MS = 30_000
+/**
+ * A node whose kube-proxy has worked before is sick only after this time, because the kernel's rules keep serving through a restart, an
+ * image pull or an upgrade. It is shorter than the 300 s after which Kubernetes evicts the pods of an unready node.
+ */
+const PROXY_RESTART_MS = 180_000
+/** A failed check is reported this much later if no node is healthier, so that the comparison with other nodes finishes first. */
+const LATE_REPORT_MS = 3_000
+/** A healthier node counts for this long after its last heartbeat, so that a pause of its speaker does not restart our failure delay. */
+const BETTER_NODE_COUNTS_MS = 5_000
 
 /** A health check. It is named after its failure, such as `ForwardingOff`. */
 export type Check = keyof typeof CHECK_BITS
@@ -104,7 +114,6 @@ export class Health {
   readonly #failures = new Map<Check, Failure>()
   /** ClusterViewStale, and every check that has passed here before. Their failures are reported even if no other node is healthier. */
   #expectedToPass: number = CHECK_BITS.ClusterViewStale
-  #wasWorse = false
 
   constructor(mayMove: boolean) {
     this.#movesWhenUnhealthy = mayMove
@@ -140,14 +149,9 @@ export class Health {
   /** Whether a node with the mask `passes` passes this check, and is healthier than this node overall. */
   #isBetterIn = (check: Check, passes: number): boolean => (passes & CHECK_BITS[check]) !== 0 && isHealthier({ passes }, this)
 
-  /**
-   * Returns true once, when this node has stopped being worse than other nodes. It compares with its own last call, so it must have only
-   * one caller. The caller then starts the failback delay.
-   */
-  hasCaughtUp(now: number): boolean {
-    const wasWorse = this.#wasWorse
-    this.#wasWorse = this.#movesWhenUnhealthy && this.#failures.values().some((failure) => activeWorsePeriod(failure, now))
-    return wasWorse && !this.#wasWorse
+  /** Whether another node is healthier, and that can move our addresses. */
+  isWorse(now: number): boolean {
+    return this.#movesWhenUnhealthy && this.#failures.values().some((failure) => activeWorsePeriod(failure, now))
   }
 
   isSick = (now: number): boolean => this.#evaluateChecks(now).some(ranksLast)

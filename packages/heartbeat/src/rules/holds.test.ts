@@ -17,7 +17,7 @@ function listen(acts: readonly { n: number; term: number; hears: boolean }[], ad
   const beat = (hears: boolean) => {
     now += 100
     const holds = own.takeForHeartbeat(now)
-    if (hears) heard.take(said(own, holds), now)
+    if (hears) heard.applyHeartbeat(said(own, holds), now)
   }
   while (own.hasChanges) beat(true)
   for (const { n, term, hears } of acts) {
@@ -68,8 +68,8 @@ test('a stop is named until its time is over, and noticed once', () => {
   const heard = new HeardHolds()
   own.set(ip(1), { term: 4, declined: false })
   own.stop(ip(1), 350)
-  expect(heard.take(said(own, own.takeForHeartbeat(0)), 0).stopped).toMatchObject([{ address: ip(1) }])
-  expect(heard.take(said(own, own.takeForHeartbeat(100)), 100).stopped).toEqual([])
+  expect(heard.applyHeartbeat(said(own, own.takeForHeartbeat(0)), 0).stopped).toMatchObject([{ address: ip(1) }])
+  expect(heard.applyHeartbeat(said(own, own.takeForHeartbeat(100)), 100).stopped).toEqual([])
   expect(own.takeForHeartbeat(400)).toEqual([])
 })
 
@@ -77,8 +77,8 @@ test('the end of a stand-in is noticed, although it leaves the digest as it is',
   const own = new OwnHolds()
   const heard = new HeardHolds()
   own.set(ip(1), { term: 1, declined: false, standsInFor: 'b' })
-  heard.take(said(own, own.takeForHeartbeat(0)), 0)
+  heard.applyHeartbeat(said(own, own.takeForHeartbeat(0)), 0)
   own.set(ip(1), { term: 1, declined: false })
-  expect([...heard.take(said(own, own.takeForHeartbeat(100)), 100).changed]).toEqual([ip(1)])
+  expect([...heard.applyHeartbeat(said(own, own.takeForHeartbeat(100)), 100).changed]).toEqual([ip(1)])
   expect(heard.get(ip(1))).toEqual({ term: 1, declined: false })
 })

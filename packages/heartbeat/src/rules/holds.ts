@@ -154,7 +154,7 @@ export class HeardHolds extends HoldSet {
   #listing: HoldSet | undefined
 
   /** Applies a heartbeat. Returns the addresses whose hold has changed, and the holds that it newly lists as stopped. */
-  take(heartbeat: Heartbeat, at: number): { readonly changed: Iterable<Ip>; readonly stopped: readonly Hold[] } {
+  applyHeartbeat(heartbeat: Heartbeat, at: number): { readonly changed: Iterable<Ip>; readonly stopped: readonly Hold[] } {
     const stopped = heartbeat.holds.filter((hold) => hold.stopped)
     const before = this.#stopped
     if (stopped.length > 0 || before.size > 0) this.#stopped = new Set(stopped.map(({ address }) => address))

@@ -7,7 +7,16 @@
  *
  * A link's members are the other interfaces whose heartbeats arrive there. A link without any is called lonely.
  */
-import { BOND_GAP_INTERVALS, INTERVAL_STEP_MS, LONGEST_BOND_INTERVAL_MS } from './timing.ts'
+
+/** An interval that is lengthened for many members is a multiple of this, so that it does not change with each new member. */
+const INTERVAL_STEP_MS = 20
+/** Caps the interval on a bond. With a longer one, gossip would notice a dead node before heartbeats do. */
+const LONGEST_BOND_INTERVAL_MS = 1_000
+/**
+ * The gap in which a bond switches NICs may last this many intervals. The last heartbeat may be one interval older than the gap, and a busy
+ * node may be one late: 1.5 + 1 + 1 = SILENT_AFTER_INTERVALS.
+ */
+const BOND_GAP_INTERVALS = 1.5
 
 /** The budget: a speaker should receive at most this many heartbeats a second, because reading them is its main CPU cost. */
 const MAX_HEARD = 750

@@ -11,8 +11,10 @@
 import type { NodeId } from '../wire/heartbeat.ts'
 import type { GossipMembers } from './common.ts'
 import type { LinkRules } from './link-rules.ts'
-import { isHeard, type LinkMember } from './member.ts'
-import { GOSSIP_MEETS_WITHIN_MS } from './timing.ts'
+import type { LinkMember } from './member.ts'
+
+/** Gossip gets this long to reconnect to a node whose heartbeats are back. Until then, missing it in gossip does not isolate us. */
+const GOSSIP_MEETS_WITHIN_MS = 5_000
 
 export interface IsolationContext {
   readonly self: NodeId
@@ -25,7 +27,7 @@ export interface IsolationContext {
 export function isIsolated(context: IsolationContext, now: number): boolean {
   const { gossip, nodeLink } = context
   if (nodeLink?.hasCarrier === false) return true
-  const isCutOff = nodeLink === undefined ? gossip.isCutOff?.() === true : nodeLink.reception.isIsland(now)
+  const isCutOff = nodeLink === undefined ? gossip.isCutOff?.() === true : nodeLink.reception.traffic.lacksPeers(now)
   // The node link is cut off. That isolates us only if some other node is still heard, because all others may be dead.
   // A node that this link has never heard may be in another subnet, so it counts only if gossip fails too.
   const isAlone = gossip.isAlone?.() === true
@@ -54,7 +56,7 @@ export function hasNodeLinkBeside({ gossip, nodeLink }: IsolationContext, node: 
  */
 export function listStaying({ self, links }: IsolationContext, now: number): readonly LinkMember[] {
   const members = [...links.values()].flatMap((link) => [...link.members.all()])
-  return members.filter((member) => member.node !== self && !member.beat.leaving && isHeard(member, now))
+  return members.filter((member) => member.node !== self && !member.beat.leaving && member.isHeard(now))
 }
 
 const isKnownForLong = ({ heardSince }: LinkMember, now: number): boolean => now - heardSince >= GOSSIP_MEETS_WITHIN_MS

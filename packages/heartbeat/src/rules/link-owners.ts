@@ -30,7 +30,7 @@ export class LinkOwners {
     }
   }
 
-  forget = (member: LinkMember): void => {
+  forget(member: LinkMember): void {
     for (const address of member.holds.addresses()) this.#remove(member, address)
   }
 

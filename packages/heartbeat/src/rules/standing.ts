@@ -3,7 +3,7 @@
  * takeover normally picks a term above all that were heard. But a node that is cut off takes addresses too, and a successor that has
  * restarted has heard no terms. So the two lowest terms are reserved for owners that doubt themselves.
  *
- * A hold says that a speaker owns an address on a link, and its term is a number that heartbeats carry with it. link-rules.ts raises the
+ * A hold says that a speaker owns an address on a link, and its term is a number that heartbeats carry with it. ownership.ts raises the
  * events below, and stores the resulting terms.
  */
 import type { Ip } from '@clarion/inet'
@@ -65,14 +65,13 @@ export class HighestTerms {
 
   /**
    * Returns the term of a hold after the event. `term` is undefined if there is no hold yet. An event that leads to `Confirmed` yields a
-   * term above all that are known for the address. It is recorded as the highest, so the caller must store it in the hold.
+   * term above all that are known for the address.
    */
   after(event: HoldEvent, address: Ip, term: number | undefined): number | undefined {
     const row: Partial<Record<Standing | 'none', Standing>> = TRANSITIONS[event]
     const next = row[term === undefined ? 'none' : standingOf(term)]
-    if (next !== 'Confirmed') return next === undefined ? term : TERMS[next]
-    this.raise(address, Math.max(FIRST_TERM, this.of(address) + 1))
-    return this.of(address)
+    if (next === undefined) return term
+    return next === 'Confirmed' ? Math.max(FIRST_TERM, this.of(address) + 1) : TERMS[next]
   }
 
   raise(address: Ip, term: number): void {

@@ -28,7 +28,8 @@ function begin(address = '192.0.2.11') {
     for (const end = now + ms; now < end; now += 100) {
       for (const node of lan.nodes) {
         const beat = { kind: 'beat', node, linkIndex: 1, intervalMs: 100, reports, address: '192.0.2.12' }
-        link.members.heard(beat as unknown as Heartbeat, node as Mac, now)
+        const member = link.members.admit(beat as unknown as Heartbeat, node as Mac)
+        if (member !== undefined) link.members.noteHeartbeat(member, member.beat, node as Mac, now)
       }
       for (const node of lan.greeting) cache.hear('greeting', node as Mac, now)
       cache.tick(now)

@@ -1,50 +1,51 @@
 /**
  * Finds out whether the switch of one link answers ARP from a cache, as an EVPN leaf does. Only such a link needs two kinds of frames that
- * do harm elsewhere. One is a probe from 0.0.0.0, which a node that is just checking its own address takes for a conflict (RFC 5227
- * §2.1.1). The other is a router solicitation, which some routers answer to all hosts. There are three tests:
+ * do harm elsewhere: probes from 0.0.0.0, which a node that is checking its own address takes for a conflict (RFC 5227 §2.1.1), and router
+ * solicitations, which some routers answer to all hosts.
  *
- *     test        the frame                                                    shows
- *     greeting    a request for the gateway, sent to the speakers' group       to its receivers, that no leaf keeps requests back
- *     decoy       a request for a living node, sent to a MAC that nobody has   if it is answered, a cache that would answer for a dead node
- *     anonymous   behind such a cache, a request to that node from 0.0.0.0     if it is answered, that no filter drops this form
+ * Each round sends a greeting, and then a test request to a member, which is another speaker on the link:
  *
- * A leaf is the switch of an EVPN fabric to which a node is attached. A member is another interface that sends heartbeats on this link.
- * Each round of tests sends a greeting, and then a decoy or an anonymous request if one is needed. switch-tests.ts in @clarion/l2 handles
- * the frames, and the results come back through `hear`.
+ *     frame        what it is                                                 what it shows
+ *     greeting     a request for the gateway, sent to the speakers' group     to its receivers, that no leaf keeps requests back
+ *     decoy        a request for a member, sent to a MAC that nobody has      if answered, a cache that would also answer for a dead node
+ *     anonymous    a request for a member from 0.0.0.0                        if answered, that no filter drops this form
+ *
+ *     Decoys ──three in a row are answered──► Anonymous ──one is answered──► Done
+ *
+ * No phase is left again. switch-tests.ts of @clarion/l2 sends the frames, and the results come back through `hear`.
  */
-import { familyOf, type Mac } from '@clarion/inet'
+import { familyOf, type Ip, type Mac } from '@clarion/inet'
 import type { Common, FailoverLink } from './common.ts'
-import { isOverdue, type LinkMember } from './member.ts'
+import type { LinkMember } from './member.ts'
 import type { Members } from './members.ts'
-import {
-  BETWEEN_SWITCH_TESTS_MS,
-  FIRST_SWITCH_TEST_PAUSE_MS,
-  LONG_AGO,
-  SWITCH_TEST_MS_PER_MEMBER,
-  SWITCH_TESTS_EVERY_MS,
-} from './timing.ts'
+import { LONG_AGO } from './timing.ts'
 
 export type SwitchTest = 'greeting' | 'decoy' | 'anonymous'
 
-/**
- * Unless a cache is proven, the kind stays `Unknown` if the link has no IPv4 gateway or no other speaker, if a speaker is older than 0.10,
- * or if a leaf only suppresses broadcasts.
- */
+/** The kind stays `Unknown` without an IPv4 gateway or another speaker, beside a speaker before 0.10, or if a leaf only drops broadcasts. */
 export type SwitchKind = 'Plain' | 'Caching' | 'Unknown'
 
-/** This many answered decoys prove a cache. A single answer may be the node's own, to a request that our kernel sent at the same moment. */
+/** Which test requests are sent. `sent` counts them since the phase began, or a new member appeared. */
+type Phase =
+  | { readonly is: 'Decoys'; sent: number; answeredInRow: number }
+  | { readonly is: 'Anonymous'; sent: number }
+  | { readonly is: 'Done' }
+
+/** A single answer may be the node's own, to a request that our kernel sent at the same moment. */
 const DECOYS_FOR_PROOF = 3
-/**
- * How many requests each test sends after a new member appears. They are few, because a switch floods each decoy (a request to a MAC that
- * nobody has), and a filter may log each anonymous one (from 0.0.0.0). Only decoys go on beyond this number, while a missing greeting or an
- * answered decoy suggests that the switch has an ARP cache.
- */
-const MAX_TESTS = { decoy: 3, anonymous: 5 } as const
+/** Few requests are sent, because a switch floods each decoy, and a filter may log each anonymous one. */
+const MAX_SENT = { Decoys: 3, Anonymous: 5 } as const
+/** The frames of a round are this far apart, so that no answer is taken for that of the next test. */
+const BETWEEN_FRAMES_MS = 200
+
+/** The pause between rounds begins at the first time when a member appears, and grows by BACKOFF with each round, up to the second. */
+const FIRST_PAUSE_MS = 500
+const LONGEST_PAUSE_MS = 60_000
+const BACKOFF = 4
+/** Every speaker reads each greeting, so all together send at most ten a second. */
+const PAUSE_MS_PER_MEMBER = 100
 /** A greeting expires once two further ones are missing, because a virtual machine may move to another leaf. */
 const GREETING_LASTS_PAUSES = 2.5
-
-/** The pause between the rounds of tests grows by this factor. */
-const BACKOFF = 4
 
 interface TestedLink {
   readonly index: number
@@ -56,122 +57,116 @@ export class SwitchCache {
   readonly #common: Common
   readonly #link: TestedLink
   readonly #greetedAt = new WeakMap<LinkMember, number>()
-  /** How many requests of each test were sent since the last new member. */
-  #sent = { decoy: 0, anonymous: 0 }
-  /** Counts the chosen targets, so that the members take turns. */
+  #phase: Phase = { is: 'Decoys', sent: 0, answeredInRow: 0 }
+  /** `wasPlain` is the result when the round began, which stays in force if all other speakers go. */
+  #round = { beganAt: LONG_AGO, pauseMs: FIRST_PAUSE_MS, wasPlain: false }
+  /** The request that follows a greeting or an answered decoy. `again` is the member for which that decoy was answered. */
+  #next: { readonly at: number; readonly again?: LinkMember | undefined } | undefined
+  /** Counts the requests, so that the members take turns as targets. */
   #turn = 0
-  #answeredDecoys = 0
-  /** Whether a request from 0.0.0.0 was answered behind a proven cache. No decoy or anonymous request follows then. */
-  #passesAnonymous = false
-  /** The member for which the cache has just answered. The next test asks for this member again. */
-  #cached: LinkMember | undefined
-  /** Whether the switch was `Plain` when the current round began. */
-  #wasPlain = false
-  /** When the current round began, and the pause until the next one. */
-  #round = { at: LONG_AGO, pauseMs: FIRST_SWITCH_TEST_PAUSE_MS }
-  /** When the next decoy or anonymous test is due. */
-  #requestAt = Number.POSITIVE_INFINITY
 
   constructor(common: Common, link: TestedLink) {
     this.#common = common
     this.#link = link
   }
 
-  /** Returns what is known about the switch. When all other speakers are gone, the last result is kept. */
+  // Queries
+
   kindAt(now: number): SwitchKind {
-    if (this.#isCaching) return 'Caching'
+    if (this.#phase.is !== 'Decoys') return 'Caching'
     const others = this.#listOthers()
-    const isPlain = others.length === 0 ? this.#wasPlain : others.every((member) => this.#hasGreeted(member, now))
+    const isPlain = others.length === 0 ? this.#round.wasPlain : others.every((member) => this.#hasGreeted(member, now))
     return isPlain ? 'Plain' : 'Unknown'
   }
 
   /** Whether kernels must be probed from 0.0.0.0: a cache would answer any other probe, and this form is known to get through. */
   get needsAnonymousProbes(): boolean {
-    return this.#passesAnonymous
+    return this.#phase.is === 'Done'
   }
 
-  /**
-   * Restarts the switch tests for a speaker that has just started. It needs our greeting, and it may be the first one behind another leaf.
-   */
+  // Events
+
+  /** Restarts the tests for a speaker that has just started. It needs our greeting, and it may be the first one behind another leaf. */
   noteNewMember(): void {
-    this.#sent = { decoy: 0, anonymous: 0 }
-    this.#round.pauseMs = FIRST_SWITCH_TEST_PAUSE_MS
+    if (this.#phase.is !== 'Done') this.#phase.sent = 0
+    this.#round.pauseMs = FIRST_PAUSE_MS
   }
 
-  /** Records a test result for the member with this MAC: its greeting has arrived, or a test request for its address was answered. */
+  /** Records that the greeting of the member with this MAC has arrived, or that a test request for its address was answered. */
   hear(test: SwitchTest, mac: Mac, now: number): void {
     const member = this.#link.members.withMac(mac)
     if (member === undefined) return
     if (test === 'greeting') this.#greetedAt.set(member, now)
-    else if (test === 'anonymous') this.#passesAnonymous = this.#isCaching
-    else {
-      this.#answeredDecoys++
-      this.#cached = member
-      this.#requestAt = now + BETWEEN_SWITCH_TESTS_MS
-    }
+    if (test === 'anonymous' && this.#phase.is === 'Anonymous') this.#phase = { is: 'Done' }
+    if (test !== 'decoy') return
+    this.#next = { at: now + BETWEEN_FRAMES_MS, again: member }
+    if (this.#phase.is !== 'Decoys') return
+    this.#phase.answeredInRow++
+    if (this.#phase.answeredInRow >= DECOYS_FOR_PROOF) this.#phase = { is: 'Anonymous', sent: 0 }
   }
 
-  /** Sends the next greeting or test if it is due. The caller skips this while a node is silent, whose probes need the ARP budget. */
+  // Time
+
   tick(now: number): void {
-    const { index: link, members, facts } = this.#link
-    const pauseMs = Math.max(this.#round.pauseMs, members.size * SWITCH_TEST_MS_PER_MEMBER)
-    if (now < Math.min(this.#round.at + pauseMs, this.#requestAt) || members.size === 0) return
-    const hasIpv4 = facts.address !== undefined && familyOf(facts.address) === 'ipv4'
-    if (!hasIpv4 || !this.#common.probes.take('test', link, now)) return
-    if (now >= this.#requestAt) {
-      this.#sendRequest(now)
-      return
-    }
-    // A new round begins with our greeting, and its test request follows.
-    this.#wasPlain = this.kindAt(now) === 'Plain'
-    this.#round = { at: now, pauseMs: Math.min(BACKOFF * this.#round.pauseMs, SWITCH_TESTS_EVERY_MS) }
-    this.#requestAt = now + BETWEEN_SWITCH_TESTS_MS
-    this.#common.emit({ do: 'greet', link })
+    const { index, members, facts } = this.#link
+    const isRequestDue = this.#next !== undefined && now >= this.#next.at
+    const isRoundDue = now >= this.#round.beganAt + this.#stretch(this.#round.pauseMs)
+    if (!isRequestDue && !isRoundDue) return
+    if (members.size === 0 || !isIpv4(facts.address) || !this.#common.probes.take('test', index, now)) return
+    if (isRequestDue) this.#sendRequest(now)
+    else this.#beginRound(now)
   }
 
-  get #isCaching(): boolean {
-    return this.#answeredDecoys >= DECOYS_FOR_PROOF
+  #beginRound(now: number): void {
+    const pauseMs = Math.min(BACKOFF * this.#round.pauseMs, LONGEST_PAUSE_MS)
+    this.#round = { beganAt: now, pauseMs, wasPlain: this.kindAt(now) === 'Plain' }
+    this.#next = { at: now + BETWEEN_FRAMES_MS, again: this.#next?.again }
+    this.#common.emit({ do: 'greet', link: this.#link.index })
   }
 
-  /**
-   * Sends a decoy or an anonymous test. It prefers members whose greetings are missing, because a leaf answers only for nodes behind other
-   * leaves, and those are the ones whose greetings it suppresses.
-   */
   #sendRequest(now: number): void {
-    const test = this.#isCaching ? 'anonymous' : 'decoy'
-    const cached = this.#cached
-    this.#requestAt = Number.POSITIVE_INFINITY
-    this.#cached = undefined
-    if (test === 'decoy' && cached === undefined) this.#answeredDecoys = 0 // Only consecutive answers prove a cache.
-    const living = this.#listOthers().filter((member) => !isOverdue(member, now))
-    const suspects = living.filter((member) => (cached === undefined ? !this.#hasGreeted(member, now) : member === cached))
-    const suspectsCache = suspects.length > 0 && (cached !== undefined || this.#link.facts.hasGateway === true)
-    const needsTest = this.#sent[test] < MAX_TESTS[test] || (test === 'decoy' && suspectsCache)
-    if (this.#passesAnonymous || !needsTest) return
-    this.#sent[test]++
-    const target = this.#chooseTarget(suspects.length > 0 ? suspects : living, living)
+    const phase = this.#phase
+    const again = this.#next?.again
+    this.#next = undefined
+    if (phase.is === 'Done') return
+    if (phase.is === 'Decoys' && again === undefined) phase.answeredInRow = 0
+
+    // A leaf answers only for nodes behind other leaves, and those are the ones whose greetings it keeps back.
+    const living = this.#listOthers().filter((member) => !member.isOverdue(now))
+    const suspects = living.filter((member) => (again === undefined ? !this.#hasGreeted(member, now) : member === again))
+    // Decoys go on while a cache is suspected. Without a gateway nobody greets, so a missing greeting then means nothing.
+    const suspectsCache =
+      phase.is === 'Decoys' && suspects.length > 0 && (again !== undefined || this.#link.facts.hasGateway === true)
+    if (phase.sent >= MAX_SENT[phase.is] && !suspectsCache) return
+
+    phase.sent++
+    const target = this.#takeTarget(suspects.length > 0 ? suspects : living, living)
     if (target?.kernel.address === undefined) return
+    const test = phase.is === 'Decoys' ? 'decoy' : 'anonymous'
     this.#common.emit({ do: 'test-switch', test, link: this.#link.index, ip: target.kernel.address, mac: target.mac })
   }
 
-  /** Picks the targets in turn. Each speaker begins with another member, so that no port has to answer many tests. */
-  #chooseTarget(targets: readonly LinkMember[], living: readonly LinkMember[]): LinkMember | undefined {
+  /** Returns the next of the targets in turn. Each speaker begins with another one, so that no port has to answer many tests. */
+  #takeTarget(targets: readonly LinkMember[], living: readonly LinkMember[]): LinkMember | undefined {
     const sorted = targets.toSorted((a, b) => (a.node < b.node ? -1 : 1))
     const ownPosition = living.filter(({ node }) => node < this.#common.self.node).length
     return sorted[(ownPosition + this.#turn++) % sorted.length]
   }
 
-  /**
-   * Returns the members of other nodes. A spare NIC without an IPv4 address cannot greet, so it counts only if its node has no NIC here
-   * that can.
-   */
+  /** Returns the members of other nodes. A spare NIC without IPv4 cannot greet, so it counts only if its node has no NIC here that can. */
   #listOthers(): readonly LinkMember[] {
-    const hasIpv4 = ({ kernel: { address } }: LinkMember): boolean => address !== undefined && familyOf(address) === 'ipv4'
-    return [...this.#link.members.byOtherNode()].flatMap((nics) => (nics.some(hasIpv4) ? nics.filter(hasIpv4) : nics))
+    const canGreet = ({ kernel }: LinkMember): boolean => isIpv4(kernel.address)
+    return [...this.#link.members.byOtherNode()].flatMap((nics) => (nics.some(canGreet) ? nics.filter(canGreet) : nics))
   }
 
   #hasGreeted(member: LinkMember, now: number): boolean {
-    const pauseMs = Math.max(SWITCH_TESTS_EVERY_MS, this.#link.members.size * SWITCH_TEST_MS_PER_MEMBER)
-    return now - (this.#greetedAt.get(member) ?? LONG_AGO) < GREETING_LASTS_PAUSES * pauseMs
+    return now - (this.#greetedAt.get(member) ?? LONG_AGO) < GREETING_LASTS_PAUSES * this.#stretch(LONGEST_PAUSE_MS)
+  }
+
+  /** Lengthens a pause between rounds on a large LAN. */
+  #stretch(pauseMs: number): number {
+    return Math.max(pauseMs, this.#link.members.size * PAUSE_MS_PER_MEMBER)
   }
 }
+
+const isIpv4 = (address: Ip | undefined): boolean => address !== undefined && familyOf(address) === 'ipv4'

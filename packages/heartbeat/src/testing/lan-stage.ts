@@ -125,7 +125,7 @@ export class LanStage {
     this.lan.reviewLinkOwners(address, this.now)
   }
 
-  stateOf = (address: Ip): string => this.lan.silences.of(address, LINK)[0]?.why ?? 'Answers'
+  stateOf = (address: Ip): string => this.lan.withholdings.of(address, LINK)[0]?.why ?? 'Answers'
 
   /** Returns what has happened meanwhile, each with its time. */
   pass(ms: number): readonly string[] {

@@ -128,12 +128,12 @@ export function createState({
 }
 
 function describeServiceAddress(owned: Owned, node: string, observed: Observed): ServiceState['addresses'][number] {
-  const isSilent = owned.owner === node && observed.interfaces(owned.address).length === 0
+  const isUnanswered = owned.owner === node && observed.interfaces(owned.address).length === 0
   const machine = observed.conflict(owned.address)
   const conflict = machine && { mac: machine.mac, interface: machine.link, ...(machine.node && { node: machine.node }) }
   return {
     ...ownerState(owned, observed.links().counting),
-    ...(isSilent && { answered: false }),
+    ...(isUnanswered && { answered: false }),
     ...(conflict && { conflict }),
   }
 }
@@ -156,9 +156,9 @@ export function describeLinks(observed: Observed): Some<LinkState> {
  * then the interfaces on which this node is the link owner are shown.
  */
 export function describeAddress(owned: Owned, node: string, observed: Observed): AddressState {
-  const { service, address, silent, linkOwners = [] } = owned
+  const { service, address, ownFault, linkOwners = [] } = owned
   const answering = observed.interfaces(address)
-  const isAwaited = answering.length === 0 && silent === undefined
+  const isAwaited = answering.length === 0 && ownFault === undefined
   const interfaces = isAwaited ? [...linkOwners].flatMap(([link, linkOwner]) => (linkOwner === node ? link : [])) : answering
   return { ...ownerState(owned, observed.links().counting), service, interfaces }
 }

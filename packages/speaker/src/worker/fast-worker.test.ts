@@ -86,10 +86,10 @@ test('a link whose sockets the kernel refused gets them when it can, without ano
     world.opened++
     return quiet as PacketSocket
   }
-  const silent: (string | undefined)[] = []
+  const faults: (string | undefined)[] = []
   const { worker, pass } = stage(
     open,
-    (message) => message.type === 'owners' && silent.push(...message.changes.map((one) => one.silent)),
+    (message) => message.type === 'owners' && faults.push(...message.changes.map((one) => one.ownFault)),
     100,
   )
   worker.handle({ type: 'table', deltas: [{ do: 'set', entry: ENTRY }] })
@@ -99,7 +99,7 @@ test('a link whose sockets the kernel refused gets them when it can, without ano
   world.refuses = false
   await pass(2_000)
   expect(worker.answering()).toEqual(new Map([[VIP, [ETH0.name]]]))
-  expect(silent).toStrictEqual(['SocketClosed', undefined])
+  expect(faults).toStrictEqual(['SocketClosed', undefined])
   expect(world.opened).toBe(4) // for ARP, neighbour discovery, heartbeats and greetings
 })
 

@@ -77,7 +77,7 @@ export class Answerers {
    * Returns the node addresses to probe if `answers` has an unknown MAC, which may be a speaker's. The caller must probe them, because
    * further calls for the link return nothing for ten seconds.
    */
-  listSpeakersToProbe(link: number, answers: ProbeAnswers, now: number): readonly Ip[] {
+  takeSpeakersToProbe(link: number, answers: ProbeAnswers, now: number): readonly Ip[] {
     const { speakers, links } = this.#facts
     const known = this.#neighbours.get(link)
     const isKnown = (mac: Mac): boolean => speakers.nodeOf(mac) !== undefined || links.isOurs(mac)

@@ -12,17 +12,27 @@
  * is unicast, and goes to a machine that has just shown that its own duplicate check is over. Heartbeats name the addresses that we yield,
  * so that a successor checks them before it announces.
  *
- * To yield is to keep holding (owning) an address without answering for it. That is stored as a "silence" (silences.ts), which expires
- * unless a probe renews it. All probes and silences that this file creates have the scope `all`, which means all links. A rival is a
+ * To yield is to keep holding (owning) an address without answering for it. That is stored as a "withholding" (withholdings.ts), which expires
+ * unless a probe renews it. All probes and withholdings that this file creates have the scope `all`, which means all links. A rival is a
  * speaker that answers beside us (rivals.ts).
  */
 import type { Ip, Mac } from '@clarion/inet'
-import { CHECK_CONFLICT_EVERY_MS, CHECK_LAN_CLAIM_AFTER_MS, CHECK_TAKEN_AFTER_MS, SILENCE_SLACK_MS } from '../timing.ts'
+import { WITHHOLDING_SLACK_MS } from '../timing.ts'
 import { AnsweredBefore } from './answered-before.ts'
 import type { Answerer } from './answerers.ts'
 import type { LanDeps } from './deps.ts'
 import type { ConflictPolicy, Machine, ProbeAnswers } from './facts.ts'
 import type { Probe } from './probes.ts'
+
+/**
+ * An address that was announced without a probe is probed this long after the takeover, to find other machines that answer for it. By then
+ * the last owner has stopped answering.
+ */
+const CHECK_TAKEN_AFTER_MS = 5_000
+/** An address is checked this long after another machine has claimed it: in a planned move that is the next owner. */
+const CHECK_LAN_CLAIM_AFTER_MS = 1_000
+/** A conflict is checked this often. It ends with the second probe without an answer. */
+const CHECK_CONFLICT_EVERY_MS = 5_000
 
 /**
  * How long each kind of check waits before its probe is sent:
@@ -73,17 +83,17 @@ export class ConflictCheck {
   }
 
   /**
-   * Schedules the check of an address that this speaker has taken. If the check must come first, the address stays silent until then.
+   * Schedules the check of an address that this speaker has taken. If the check must come first, we withhold our answers until then.
    * `isLeft` says that the previous owner had yielded the address to another machine.
    */
   checkTaken(address: Ip, { mayBeNew, isLeft }: { readonly mayBeNew: boolean; readonly isLeft: boolean }, now: number): void {
-    const { silences, knowsSpeakers } = this.#deps
-    if (silences.in('all').has(address)) return
+    const { withholdings, knowsSpeakers } = this.#deps
+    if (withholdings.in('all').has(address)) return
     const isNew = mayBeNew && !this.answeredBefore.has(address, now)
     const wouldYieldAgain = (): boolean => isLeft && this.#policyOf(address) === 'yield'
     const mustCheckFirst = this.#yieldsToGateway(address) || (knowsSpeakers() && (isNew || wouldYieldAgain()))
     const until = this.#probe(mustCheckFirst ? 'new' : 'taken', address, now)
-    if (mustCheckFirst) silences.renew(address, 'all', { why: 'BeingChecked', until })
+    if (mustCheckFirst) withholdings.renew(address, 'all', { why: 'BeingChecked', until })
   }
 
   /** Ends the checks and any conflict of an address that this speaker no longer holds. */
@@ -104,11 +114,11 @@ export class ConflictCheck {
    * address, a search for rivals is always a broadcast, so that it reaches them too.
    */
   chooseDestinations({ scope, addresses }: Probe, now: number): NonNullable<Probe['ofHosts']> {
-    const { silences, links } = this.#deps
+    const { withholdings, links } = this.#deps
     const ofHosts = new Map<Ip, Mac | 'all'>()
     for (const address of addresses) {
-      const isForHost = scope === 'all' || silences.in('all').has(address)
-      const isUnannounced = silences.in(scope).get(address)?.why === 'BeingChecked'
+      const isForHost = scope === 'all' || withholdings.in('all').has(address)
+      const isUnannounced = withholdings.in(scope).get(address)?.why === 'BeingChecked'
       if (isForHost) ofHosts.set(address, this.#findHost(address, now) ?? 'all')
       else if (isUnannounced || this.#conflicts.has(address) || links.isGateway(address)) ofHosts.set(address, 'all')
     }
@@ -171,7 +181,7 @@ export class ConflictCheck {
     const { probes } = this.#deps
     const at = now + WAITS_MS[check]
     probes.want(check, 'all', address, at)
-    return at + BACKLOG_SLOWDOWN * probes.backlogMs(check, 'all') + SILENCE_SLACK_MS
+    return at + BACKLOG_SLOWDOWN * probes.backlogMs(check, 'all') + WITHHOLDING_SLACK_MS
   }
 
   /**
@@ -210,25 +220,25 @@ export class ConflictCheck {
   }
 
   #noteConflict(address: Ip, { mac, link, node }: Answerer, now: number): void {
-    const { silences, answerers, emit } = this.#deps
+    const { withholdings, answerers, emit } = this.#deps
     const poolPolicy = this.#policyOf(address)
     const policy = poolPolicy === 'yield' && node !== undefined ? 'warn' : poolPolicy // We never yield to a node, because nodes serve the Service.
-    const wasSilent = silences.in('all').has(address)
+    const wasWithheld = withholdings.in('all').has(address)
     const before = this.#conflicts.get(address)
     if (before !== undefined && before.mac !== mac) answerers.proxies.noteGone(before.mac, address, now)
     this.#keepConflict(address, { mac, link, node, policy, isMissed: false }, now)
-    if (!wasSilent) this.#defend(address, now)
+    if (!wasWithheld) this.#defend(address, now)
     const isNew = before?.mac !== mac || before.policy !== policy
     if (isNew) emit({ do: 'report-conflict', address, machine: { mac, link, node }, policy })
   }
 
-  /** Stores the conflict and queues its next probe. With the policy `yield`, we stay silent until that probe has its answers. */
+  /** Stores the conflict and queues its next probe. With the policy `yield`, we withhold our answers until that probe has its answers. */
   #keepConflict(address: Ip, conflict: Conflict, now: number): void {
-    const { silences } = this.#deps
+    const { withholdings } = this.#deps
     this.#conflicts.set(address, conflict)
     const until = this.#probe(conflict.isMissed ? 'claimed' : 'conflict', address, now)
-    if (conflict.policy === 'yield') silences.renew(address, 'all', { why: 'AddressConflict', mac: conflict.mac, until })
-    else silences.end(address, 'all')
+    if (conflict.policy === 'yield') withholdings.renew(address, 'all', { why: 'AddressConflict', mac: conflict.mac, until })
+    else withholdings.end(address, 'all')
   }
 
   #defend(address: Ip, now: number): void {
@@ -236,8 +246,8 @@ export class ConflictCheck {
   }
 
   #end(address: Ip, now: number): void {
-    const { silences, answerers, emit } = this.#deps
-    silences.end(address, 'all')
+    const { withholdings, answerers, emit } = this.#deps
+    withholdings.end(address, 'all')
     const conflict = this.#conflicts.get(address)
     if (conflict === undefined) return
     this.#conflicts.delete(address)

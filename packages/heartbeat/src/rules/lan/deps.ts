@@ -3,7 +3,7 @@ import type { Emit, LanFacts } from './facts.ts'
 import type { LeftAddresses } from './left-addresses.ts'
 import type { Probes } from './probes.ts'
 import type { Repeats } from './repeats.ts'
-import type { Silences } from './silences.ts'
+import type { Withholdings } from './withholdings.ts'
 
 /** What the rivals, conflicts and verification rules share: the facts, and the helpers that lan.ts creates. */
 export interface LanDeps extends LanFacts {
@@ -11,7 +11,7 @@ export interface LanDeps extends LanFacts {
   readonly answerers: Answerers
   readonly probes: Probes
   /** The reasons why this node does not answer for addresses that it owns. */
-  readonly silences: Silences
+  readonly withholdings: Withholdings
   /** Sends an address's announcement again. */
   readonly repeats: Repeats
   /** The addresses that their owners leave to another machine, as heartbeats report them. */

@@ -94,7 +94,7 @@ export type LanEffect =
    * Announce the address again. Without a link, on all of its links. `rounds` chooses the whole series of a takeover, or a single round.
    */
   | { readonly do: 'repeat'; readonly address: Ip; readonly link: number | undefined; readonly rounds: 'all' | 'one' }
-  /** Reconcile the address, because a reason not to answer for it (a silence, silences.ts) has begun, been renewed or ended. */
+  /** Reconcile the address, because a reason not to answer for it (a withholding, withholdings.ts) has begun, been renewed or ended. */
   | { readonly do: 'review'; readonly address: Ip }
   /** Report an IP conflict or, if `machine` is undefined, its end. */
   | {

@@ -2,26 +2,32 @@
  * Exchanges the "left" addresses: those that an owner holds but leaves to another machine, because of an IP conflict or a rival. The
  * owner's heartbeats name them in turn, so that the next owner checks them before it announces, and so that the others know who answers.
  *
- * A rival is another speaker that answers for the address (rivals.ts). Our own left addresses are read from the silences: the reasons why
+ * A rival is another speaker that answers for the address (rivals.ts). Our own left addresses are read from the withholdings: the reasons why
  * this node does not answer for an address that it owns.
  */
 import type { Ip, Mac } from '@clarion/inet'
 import type { Heartbeat, LeftAddress } from '../../wire/heartbeat.ts'
 import { MAX_IN_PART } from '../../wire/parts.ts'
-import { LEFT_LASTS_MS, SILENT_AFTER_INTERVALS } from '../timing.ts'
+import { SILENT_AFTER_INTERVALS } from '../timing.ts'
 import { InTurn } from './in-turn.ts'
 import type { Scope } from './probes.ts'
-import type { Silences } from './silences.ts'
+import type { Withholdings } from './withholdings.ts'
+
+/**
+ * A member's report that it leaves an address to another machine stays valid for this long, plus the time to declare that member lost and
+ * the time until it would name the address again.
+ */
+const LEFT_LASTS_MS = 3_000
 
 export class LeftAddresses {
-  readonly #silences: Pick<Silences, 'in'>
+  readonly #withholdings: Pick<Withholdings, 'in'>
   /** The reports of other speakers, by address and link. */
   readonly #heard = new Map<Ip, Map<number, { readonly mac: Mac; readonly until: number }>>()
   /** For each link, the position in our own left addresses at which the next heartbeat continues. */
   readonly #turns = new Map<number, InTurn<Ip>>()
 
-  constructor(silences: Pick<Silences, 'in'>) {
-    this.#silences = silences
+  constructor(withholdings: Pick<Withholdings, 'in'>) {
+    this.#withholdings = withholdings
   }
 
   /** Returns the MAC of the machine to which another speaker leaves the address on the link. */
@@ -46,15 +52,15 @@ export class LeftAddresses {
   /** Adds the next few addresses that this speaker leaves to other machines to an outgoing heartbeat. */
   addTo(link: number, heartbeat: Heartbeat): Heartbeat {
     const scopes: readonly Scope[] = [link, 'all']
-    if (scopes.every((scope) => this.#silences.in(scope).size === 0)) {
+    if (scopes.every((scope) => this.#withholdings.in(scope).size === 0)) {
       this.#turns.delete(link)
       return heartbeat
     }
-    const turn = this.#turns.get(link) ?? new InTurn(() => scopes.flatMap((scope) => [...this.#silences.in(scope).keys()]))
+    const turn = this.#turns.get(link) ?? new InTurn(() => scopes.flatMap((scope) => [...this.#withholdings.in(scope).keys()]))
     this.#turns.set(link, turn)
     const left = turn.next(MAX_IN_PART).flatMap((address): LeftAddress[] => {
-      const silence = this.#silences.in(link).get(address) ?? this.#silences.in('all').get(address)
-      return silence === undefined || silence.why === 'BeingChecked' ? [] : [{ address, mac: silence.mac }]
+      const withholding = this.#withholdings.in(link).get(address) ?? this.#withholdings.in('all').get(address)
+      return withholding === undefined || withholding.why === 'BeingChecked' ? [] : [{ address, mac: withholding.mac }]
     })
     return { ...heartbeat, left }
   }

@@ -20,7 +20,12 @@
  * silent speaker's node lives (kernels.ts), and "leaves" are the switches of an EVPN fabric.
  */
 import type { Ip, Mac } from '@clarion/inet'
-import { LATE_ANNOUNCEMENT_MS, LONG_AGO, PROBE_SPACING_MS, PROBE_WINDOW_MS } from '../timing.ts'
+import { LONG_AGO, PROBE_SPACING_MS } from '../timing.ts'
+
+/** Switches count ARP frames over this time. */
+const PROBE_WINDOW_MS = 1_000
+/** After this time without an announcement, the next one may use more of the ARP budget, so that probes cannot starve it. */
+const LATE_ANNOUNCEMENT_MS = 500
 
 /** The index of a link, or all links. */
 export type Scope = number | 'all'

@@ -1,6 +1,8 @@
 /** Tells ARP proxies, such as routers that answer for every address, from hosts that really have one of our addresses. */
 import type { Ip, Mac } from '@clarion/inet'
-import { PROXY_CONCLUSION_LASTS_MS } from '../timing.ts'
+
+/** What we know about a possible ARP proxy is forgotten when it has neither answered nor announced for this long. */
+const PROXY_CONCLUSION_LASTS_MS = 600_000
 
 /** A machine that answers for the addresses of more Services than this counts as a proxy, unless it has announced one of ours. */
 const MAX_SERVICES_OF_HOST = 2

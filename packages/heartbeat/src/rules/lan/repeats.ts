@@ -10,8 +10,10 @@
  * A member is another interface that sends heartbeats on the link.
  */
 import type { Ip } from '@clarion/inet'
-import { DEFEND_EVERY_MS } from '../timing.ts'
 import type { ConflictPolicy, Emit } from './facts.ts'
+
+/** An address is defended against a foreign host at most this often. Otherwise the two could flood the LAN (RFC 5227 §2.4). */
+const DEFEND_EVERY_MS = 10_000
 
 interface Defence {
   /** The address is not defended again before this time. */

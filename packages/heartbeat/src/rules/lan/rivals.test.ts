@@ -105,7 +105,7 @@ test('when the last speaker with another key has gone, everything is answered, a
 
 test('thousands of addresses are settled in seconds, and then cost a few probes a second', () => {
   const { on, answerForAll } = stage('member', { count: 2_000 })
-  const silent = () => on.lan.silences.in(2).size
+  const silent = () => on.lan.withholdings.in(2).size
   for (let n = 0; n < 600; n++) on.answerers.set(vip(n), [NODE_B])
   answerForAll()
   on.pass(6_000)

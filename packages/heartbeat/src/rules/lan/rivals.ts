@@ -1,7 +1,7 @@
 /**
  * Finds the rivals on one link, and decides who yields. A rival is a speaker of this cluster that answers on the link although it is not
  * part of our election there: its heartbeats are filtered, gossip has lost it, or it has another key. Both nodes then hold the address, and
- * only probes on the LAN can show that. One of the two stays silent for as long as the other answers its probes.
+ * only probes on the LAN can show that. One of the two withholds its answers for as long as the other answers its probes.
  *
  *     taken, and a rival is possible ──▶ BeingChecked ── no answer ──▶ answered ── a claim, or its turn ──▶ probe
  *                                          ▲      │ a rival answers                                          │ a rival answers
@@ -11,8 +11,8 @@
  * rival. But while a speaker with another gossip key exists, any unknown MAC counts as one. An address is checked before we answer if it
  * seems vacant while a living candidate is not heard, or if the kernel of its previous owner still answers.
  *
- * To "hold" an address is to own it on this link. A "silence" (silences.ts) is a reason not to answer for a held address; the diagram shows
- * the two that this file sets. A "claim" is another machine's announcement. A "sample" is the periodic probe of a few addresses in turn.
+ * To "hold" an address is to own it on this link. The diagram shows the two reasons for which this file withholds our answers
+ * (withholdings.ts). A "claim" is another machine's announcement. A "sample" is the periodic probe of a few addresses in turn.
  */
 import { familyOf, type Ip, type Mac } from '@clarion/inet'
 import {
@@ -21,20 +21,22 @@ import {
   LONG_AGO,
   PROBE_SPACING_MS,
   SAMPLE_EVERY_MS,
-  SILENCE_SLACK_MS,
-  YIELD_DELAY_STEP_MS,
+  WITHHOLDING_SLACK_MS,
 } from '../timing.ts'
 import type { Answerer } from './answerers.ts'
 import type { LanDeps } from './deps.ts'
 import type { ProbeAnswers } from './facts.ts'
 import { InTurn } from './in-turn.ts'
 import { PROBES_AT_ONCE, type Probe } from './probes.ts'
-import type { Silence } from './silences.ts'
+import type { Withholding } from './withholdings.ts'
+
+/** The unit of the delays after which an owner yields to a rival. A rival needs less than this to notice us and stop answering. */
+const YIELD_DELAY_STEP_MS = 700
 
 /** A check is extended for at most this many better candidates. */
 const MAX_BETTER = 3
-/** Each periodic probe (a sample) covers this many of the addresses for which this node is silent. */
-const SILENT_PER_SAMPLE = 2
+/** Each periodic probe (a sample) covers this many of the addresses whose answers this node withholds. */
+const WITHHELD_PER_SAMPLE = 2
 /** A round of the periodic probes may take this many times as long as planned, if probes of kernels and the gateway fill the budget. */
 const SAMPLE_SLOWDOWN = 3
 
@@ -57,9 +59,9 @@ export class RivalPolicy {
   readonly #deps: LanDeps
   /** For each address, since when both a rival and this node have been answering. */
   readonly #contestedSince = new Map<Ip, number>()
-  /** The held addresses, and below them the silent ones, in their turns for the samples. */
+  /** The held addresses, and below them the withheld ones, in their turns for the samples. */
   readonly #held: InTurn<Ip>
-  readonly #silent: InTurn<Ip>
+  readonly #withheld: InTurn<Ip>
   /** Probe results with unknown MACs. They wait until the probes of the speakers' node addresses have shown whose MACs these are. */
   readonly #unidentified: (readonly [Probe, ProbeAnswers])[] = []
   /** Until this time the link counts as having rivals, because one has recently answered. */
@@ -71,21 +73,21 @@ export class RivalPolicy {
     this.#link = link
     this.#deps = deps
     this.#held = new InTurn(() => deps.election.heldOn(link))
-    this.#silent = new InTurn(() => this.#silences.keys())
+    this.#withheld = new InTurn(() => this.#withholdings.keys())
   }
 
-  /** Keeps a newly taken address silent until the LAN has been probed for rivals. */
+  /** Withholds the answers for a newly taken address until the LAN has been probed for rivals. */
   checkTaken(address: Ip, now: number): void {
     const backlogMs = now < this.#hasRivalsUntil ? this.#backlogMs : 0
     this.#check(address, (1 + this.#countBetter(address, now)) * CHECK_MS + backlogMs, now)
   }
 
   /**
-   * Reviews all silences after the gossip members have changed. A check is no longer needed once the possible rival has joined our
+   * Reviews all withholdings after the gossip members have changed. A check is no longer needed once the possible rival has joined our
    * election.
    */
   applyMembers(now: number): void {
-    for (const address of this.#silences.keys()) this.reviewSilence(address, now)
+    for (const address of this.#withholdings.keys()) this.reviewWithholding(address, now)
   }
 
   /**
@@ -105,32 +107,32 @@ export class RivalPolicy {
    * Ends a check that is no longer needed. An address that we leave to a rival is probed again at once if gossip has lost that rival, or if
    * it is part of our election again.
    */
-  reviewSilence(address: Ip, now: number): void {
-    const { silences, answerers, speakers } = this.#deps
-    const silence = this.#silences.get(address)
-    const isNeedless = silence?.why === 'BeingChecked' && !this.#mayHaveRival(address) && !this.#isSpareNic(address)
-    if (isNeedless) silences.end(address, this.#link)
-    if (silence?.why !== 'OtherSpeakerAnswers') return
-    const isStillRival = this.#isRival(address, answerers.identify(address, silence.mac, this.#link, now))
+  reviewWithholding(address: Ip, now: number): void {
+    const { withholdings, answerers, speakers } = this.#deps
+    const withholding = this.#withholdings.get(address)
+    const isNeedless = withholding?.why === 'BeingChecked' && !this.#mayHaveRival(address) && !this.#isSpareNic(address)
+    if (isNeedless) withholdings.end(address, this.#link)
+    if (withholding?.why !== 'OtherSpeakerAnswers') return
+    const isStillRival = this.#isRival(address, answerers.identify(address, withholding.mac, this.#link, now))
     if (!isStillRival) this.#check(address, this.#countBetter(address, now) * CHECK_MS, now)
-    else if (silence.node !== undefined && !speakers.isAlive(silence.node)) this.#probe(address, now)
+    else if (withholding.node !== undefined && !speakers.isAlive(withholding.node)) this.#probe(address, now)
   }
 
   forget(address: Ip): void {
     this.#deps.probes.cancel(['rival', 'sample'], this.#link, address)
     this.#contestedSince.delete(address)
-    this.#deps.silences.end(address, this.#link)
+    this.#deps.withholdings.end(address, this.#link)
   }
 
   /**
-   * Probes a few addresses in turn. That renews silences, and finds rivals that have announced nothing: two parts of a LAN may be
+   * Probes a few addresses in turn. That renews withholdings, and finds rivals that have announced nothing: two parts of a LAN may be
    * reconnected without any sign.
    */
   sample(now: number): void {
     const { probes } = this.#deps
     if (probes.backlogMs('sample', this.#link) > 0) return void this.#probeExpiring(now)
     const held = this.#held.next(1).filter((address) => this.#mayHaveRival(address) || this.#isSpareNic(address))
-    for (const address of [...this.#silent.next(SILENT_PER_SAMPLE), ...held]) probes.want('sample', this.#link, address, now)
+    for (const address of [...this.#withheld.next(WITHHELD_PER_SAMPLE), ...held]) probes.want('sample', this.#link, address, now)
   }
 
   hearAnswers(probe: Probe, answers: ProbeAnswers, now: number): void {
@@ -140,7 +142,7 @@ export class RivalPolicy {
       for (const waiting of this.#unidentified.splice(0)) this.#settleProbe(...waiting, now)
       return
     }
-    const speakers = answerers.listSpeakersToProbe(this.#link, answers, now).slice(0, PROBES_AT_ONCE.contested)
+    const speakers = answerers.takeSpeakersToProbe(this.#link, answers, now).slice(0, PROBES_AT_ONCE.contested)
     for (const ip of speakers) probes.want('speakers', this.#link, ip, now)
     if (speakers.length > 0) this.#extendChecks(2 * CHECK_MS)
     if (speakers.length > 0 || this.#unidentified.length > 0) this.#unidentified.push([probe, answers])
@@ -229,7 +231,7 @@ export class RivalPolicy {
     if (node !== undefined && table.get(address)?.candidates.includes(node) !== true) return Number.POSITIVE_INFINITY
     if (this.#onlyWithIpv6(address, rival) === 'rival') return 0
     // We are not answering, so the clients use the rival.
-    if (this.#silences.has(address) && !this.#mayServeBetter(address, rival)) return 0
+    if (this.#withholdings.has(address) && !this.#mayServeBetter(address, rival)) return 0
     const isRivalBetter =
       node === undefined ? mac < (links.at(this.#link)?.mac ?? '') : election.betterCandidates(address).includes(ids.idOf(node))
     const { besideBetter, besideWorse } = YIELD_DELAY_STEPS[this.#gossipRelationTo(node)]
@@ -254,8 +256,8 @@ export class RivalPolicy {
 
   // Probes
 
-  get #silences(): ReadonlyMap<Ip, Silence> {
-    return this.#deps.silences.in(this.#link)
+  get #withholdings(): ReadonlyMap<Ip, Withholding> {
+    return this.#deps.withholdings.in(this.#link)
   }
 
   get #backlogMs(): number {
@@ -267,22 +269,22 @@ export class RivalPolicy {
   }
 
   /**
-   * Probes the addresses whose silence is about to expire. Probes of two absent nodes can leave no room for samples, and both owners would
-   * answer once a silence expires.
+   * Probes the addresses whose withholding is about to expire. Probes of two absent nodes can leave no room for samples, and both owners would
+   * answer once a withholding expires.
    */
   #probeExpiring(now: number): void {
-    for (const [address, { until }] of this.#silences) if (until - now < SILENCE_SLACK_MS) this.#probe(address, now)
+    for (const [address, { until }] of this.#withholdings) if (until - now < WITHHOLDING_SLACK_MS) this.#probe(address, now)
   }
 
-  /** Silences the address for `forMs`, and probes it. If no rival answers, the silence expires and this node answers. */
+  /** Withholds our answers for `forMs`, and probes it. If no rival answers, the withholding expires and this node answers. */
   #check(address: Ip, forMs: number, now: number): void {
-    this.#deps.silences.renew(address, this.#link, { why: 'BeingChecked', until: now + forMs })
+    this.#deps.withholdings.renew(address, this.#link, { why: 'BeingChecked', until: now + forMs })
     this.#probe(address, now)
   }
 
   #extendChecks(ms: number): void {
-    for (const [address, { why, until }] of this.#silences)
-      if (why === 'BeingChecked') this.#deps.silences.renew(address, this.#link, { why, until: until + ms })
+    for (const [address, { why, until }] of this.#withholdings)
+      if (why === 'BeingChecked') this.#deps.withholdings.renew(address, this.#link, { why, until: until + ms })
   }
 
   /** Evaluates the answers to a probe for rivals, for each of its addresses that we still hold. */
@@ -296,15 +298,15 @@ export class RivalPolicy {
     }
     if (missed.size === 0) return
     // A rival that misses one probe may be gone, so its other addresses do not wait for their turn.
-    for (const [address, silence] of this.#silences) {
-      if (silence.why !== 'BeingChecked' && missed.has(silence.mac)) this.#probe(address, now)
+    for (const [address, withholding] of this.#withholdings) {
+      if (withholding.why !== 'BeingChecked' && missed.has(withholding.mac)) this.#probe(address, now)
     }
   }
 
   /** Handles a probe that rivals have answered. We yield to the first whose delay is over, and otherwise answer and announce. */
   #contest(address: Ip, rivals: readonly Answerer[], now: number): void {
-    const { random, silences, repeats } = this.#deps
-    const wasAnswering = !this.#silences.has(address)
+    const { random, withholdings, repeats } = this.#deps
+    const wasAnswering = !this.#withholdings.has(address)
     this.#noteRivals(wasAnswering, now)
     // A random head start separates two nodes that have got the same delay.
     const since = this.#contestedSince.get(address) ?? now - (random() * YIELD_DELAY_STEP_MS) / 3
@@ -314,22 +316,22 @@ export class RivalPolicy {
       this.#yieldTo(winner, address, wasAnswering, now)
       return
     }
-    silences.end(address, this.#link)
+    withholdings.end(address, this.#link)
     repeats.correct(address, this.#link, 'one')
     const mayYieldLater = rivals.some((rival) => Number.isFinite(this.#yieldDelayMs(address, rival)))
     if (mayYieldLater) this.#probe(address, now)
   }
 
-  /** Silences the address until its next turn among the samples can renew the silence. */
+  /** Withholds our answers until its next turn among the samples can renew the withholding. */
   #yieldTo(winner: Answerer, address: Ip, wasAnswering: boolean, now: number): void {
-    const { silences, repeats, table } = this.#deps
+    const { withholdings, repeats, table } = this.#deps
     // Another speaker corrects the clients when it hears our announcement. Our own better link does not hear it, and must be told to.
     if (winner.kind === 'Own' && wasAnswering) {
       for (const link of this.#betterLinks(address)) repeats.correct(address, link, 'all')
     }
-    const turnMs = (table.size / SILENT_PER_SAMPLE) * SAMPLE_EVERY_MS
-    const until = now + SAMPLE_SLOWDOWN * turnMs + SILENCE_SLACK_MS
-    silences.renew(address, this.#link, { why: 'OtherSpeakerAnswers', mac: winner.mac, node: winner.node, until })
+    const turnMs = (table.size / WITHHELD_PER_SAMPLE) * SAMPLE_EVERY_MS
+    const until = now + SAMPLE_SLOWDOWN * turnMs + WITHHOLDING_SLACK_MS
+    withholdings.renew(address, this.#link, { why: 'OtherSpeakerAnswers', mac: winner.mac, node: winner.node, until })
   }
 
   /**
@@ -337,25 +339,25 @@ export class RivalPolicy {
    * this node was still answering for the address, it had not known of the rival, and all its other addresses are probed too.
    */
   #noteRivals(wasAnswering: boolean, now: number): void {
-    if (now >= this.#hasRivalsUntil) this.#extendChecks(this.#silences.size * PROBE_SPACING_MS.contested)
+    if (now >= this.#hasRivalsUntil) this.#extendChecks(this.#withholdings.size * PROBE_SPACING_MS.contested)
     this.#hasRivalsUntil = now + LINK_CONCLUSION_LASTS_MS
     if (!wasAnswering || now < this.#sweptUntil) return
-    for (const address of this.#deps.election.heldOn(this.#link)) if (!this.#silences.has(address)) this.#probe(address, now)
-    this.#sweptUntil = now + this.#backlogMs + SILENCE_SLACK_MS
+    for (const address of this.#deps.election.heldOn(this.#link)) if (!this.#withholdings.has(address)) this.#probe(address, now)
+    this.#sweptUntil = now + this.#backlogMs + WITHHOLDING_SLACK_MS
   }
 
   /**
-   * Handles a probe that no rival has answered. A frame may be lost, so a silence ends only after further probes. Their duration is random,
+   * Handles a probe that no rival has answered. A frame may be lost, so a withholding ends only after further probes. Their duration is random,
    * which separates two nodes that have both yielded. If we had yielded the address, the rival's MAC is added to `missed`.
    */
   #noteFree(address: Ip, missed: Set<Mac>, now: number): void {
-    const silence = this.#silences.get(address)
-    if (silence === undefined) {
+    const withholding = this.#withholdings.get(address)
+    if (withholding === undefined) {
       const hasWon = this.#contestedSince.delete(address) // The last announcement may have been the rival's.
       if (hasWon) this.#deps.repeats.correct(address, this.#link, 'one')
-    } else if (silence.why === 'BeingChecked') this.#probe(address, now)
+    } else if (withholding.why === 'BeingChecked') this.#probe(address, now)
     else {
-      missed.add(silence.mac)
+      missed.add(withholding.mac)
       this.#check(address, 2 * (1 + this.#countBetter(address, now) + this.#deps.random()) * CHECK_MS, now)
     }
   }

@@ -10,10 +10,14 @@
 import type { Ip } from '@clarion/inet'
 import type { Heartbeat, IgnoredAnnouncement, NodeId } from '../../wire/heartbeat.ts'
 import { MAX_IN_PART } from '../../wire/parts.ts'
-import { VERIFY_AFTER_MS, VERIFY_AGAIN_MS } from '../timing.ts'
 import type { LanDeps } from './deps.ts'
 import type { ProbeAnswers } from './facts.ts'
 import type { Probe } from './probes.ts'
+
+/** A takeover is verified when its second announcement is out, because the first one is lost at times. */
+const VERIFY_AFTER_MS = 1_500
+/** A takeover that could not be verified is checked again after this time. */
+const VERIFY_AGAIN_MS = 2_000
 
 /** A takeover is checked at most this many times. If a wrong MAC has answered every time, the owner reports its announcement as ignored. */
 const MAX_CHECKS = 3
@@ -132,10 +136,9 @@ export class TakeoverCheck {
    * with the MACs of its ports, which that speaker does not know.
    */
   hearResult({ address, mac, times }: IgnoredAnnouncement, now: number): void {
-    const { node, election, silences, answerers, repeats, emit } = this.#deps
+    const { node, election, withholdings, answerers, repeats, emit } = this.#deps
     const link = this.#link
-    // A silence is a reason why this node deliberately does not answer for an address that it owns.
-    const isAnswered = election.holdsOn(address).includes(link) && silences.of(address, link).length === 0
+    const isAnswered = election.holdsOn(address).includes(link) && withholdings.of(address, link).length === 0
     if (!isAnswered || answerers.identify(address, mac, link, now).kind === 'Own') return
     repeats.correct(address, link, 'all')
     if (times >= MAX_CHECKS) emit({ do: 'report-ignored', address, linkOwner: node, mac, link, times })

@@ -2,7 +2,7 @@
  * The log lines about changes of an address's owner.
  *
  * reporter.ts chooses the line. A gain or loss means that this node starts or stops answering. A stand-in answers with the MAC of a node
- * whose speaker is absent. In a change, `silent` is the reason why this node cannot answer although it is the owner. A decision with `why`
+ * whose speaker is absent. In a change, `ownFault` is the reason why this node cannot answer although it is the owner. A decision with `why`
  * says that the Service is not announced at all.
  */
 import type { Log } from '@clarion/program'
@@ -21,9 +21,9 @@ export function logGain(log: Log, node: string, change: OwnerChange, decision: A
 }
 
 export function logLoss(log: Log, node: string, change: OwnerChange, decision: AnnouncementDecision | undefined): void {
-  const { address: ip, service, owner, silent, because, member } = change
-  const reason = whyWithdrawn(node, decision, silent ?? because)
-  log.info('withdrawn', { op: 'withdraw', ip, service, reason, member, newOwner: silent === undefined ? owner : undefined })
+  const { address: ip, service, owner, ownFault, because, member } = change
+  const reason = whyWithdrawn(node, decision, ownFault ?? because)
+  log.info('withdrawn', { op: 'withdraw', ip, service, reason, member, newOwner: ownFault === undefined ? owner : undefined })
 }
 
 export function logEndOfStandIn(log: Log, { address: ip, service, because, member }: OwnerChange): void {
@@ -33,8 +33,8 @@ export function logEndOfStandIn(log: Log, { address: ip, service, because, membe
 
 /** Logs a change in which this node neither starts nor stops answering for the address. */
 export function logOtherChange(log: Log, node: string, change: OwnerChange): void {
-  const { address: ip, service, owner, before, silent, because: reason, member, link, linkOwners = [] } = change
-  if (silent !== undefined) log.debug('not announced', { op: 'announce', ip, service, reason: silent })
+  const { address: ip, service, owner, before, ownFault, because: reason, member, link, linkOwners = [] } = change
+  if (ownFault !== undefined) log.debug('not announced', { op: 'announce', ip, service, reason: ownFault })
   else if (owner !== before) log.debug('owner changed', { ip, service, owner, before, reason })
   else {
     const fields = { op: 'announce', ip, service, reason, member, interface: link, holders: Object.fromEntries(linkOwners) }

@@ -74,8 +74,8 @@ export class Reporter {
   #changeOwner(change: OwnerChange): void {
     const { node, log, metrics, decisions, here, statuses } = this.#options
     const { address, standsInFor } = change
-    // `silent` is set if this node is the owner but cannot answer.
-    const answers = change.owner === node && change.silent === undefined
+    // `ownFault` is set if this node is the owner but cannot answer.
+    const answers = change.owner === node && change.ownFault === undefined
     const wasStandingIn = this.#standingIn.delete(address)
     const endsStandIn = wasStandingIn && standsInFor === undefined
     if (answers && standsInFor !== undefined) this.#standingIn.add(address)

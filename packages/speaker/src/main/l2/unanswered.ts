@@ -1,6 +1,6 @@
 /**
  * Finds the Services that no node answers for, and the reason. As a rule one speaker reports each Service: the owner, which alone knows why
- * it is silent, or, if there is no owner, the living speaker that comes first by the election's hash. A node that has the IP on an interface
+ * it does not answer, or, if there is no owner, the living speaker that comes first by the election's hash. A node that has the IP on an interface
  * reports it too (`whyLeftToKernel`).
  *
  * A decision (decider.ts) has the Service's candidate nodes, or, with the field `why`, the reason why it is not announced. `observed` has
@@ -82,8 +82,8 @@ export function createUnanswered(options: UnansweredOptions): UnansweredServices
     const { counting } = observed.links()
     const self = facts.nodes.get(node)
     const interfaces = self === undefined ? 'all' : interfacesOn(decision, self)
-    const [silent] = decision.ips.flatMap((ip) => observed.owner(ip)?.silent ?? [])
-    const why = ownFault(interfaces, counting) ?? silent
+    const [reported] = decision.ips.flatMap((ip) => observed.owner(ip)?.ownFault ?? [])
+    const why = ownFault(interfaces, counting) ?? reported
     if (why === undefined) return undefined
     if (why === 'AddressConflict')
       return { node, why, machines: [...new Set(decision.ips.flatMap((ip) => observed.conflict(ip)?.mac ?? []))] }

@@ -105,7 +105,7 @@ export class Answers {
         absentMac: election.rules.standIns.macOf(link.index, address),
         hasSocket: responder.isOpen(link.name, familyOf(address)),
         isRejoining: lifecycle.isRejoining(link.index),
-        silences: election.lan.silences.of(address, link.index),
+        withholdings: election.lan.withholdings.of(address, link.index),
       }
       return { link, answer: decideAnswer(facts) }
     })
@@ -142,7 +142,7 @@ export class Answers {
     for (const address of slice) {
       const isChanged = this.reconcile(address)
       // A change is no missed event if the LAN rules have yet to report it.
-      if (isChanged && !election.lan.silences.isPending(address)) this.#corrections++
+      if (isChanged && !election.lan.withholdings.isPending(address)) this.#corrections++
     }
     const mayHaveMore = slice.length === ADDRESSES_PER_SLICE
     this.#cancelPass = mayHaveMore

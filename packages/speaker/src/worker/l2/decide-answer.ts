@@ -2,13 +2,13 @@
  * The one decision of layer 2: whether this node answers for an address on a link, with which MAC, or why not. It depends on the present
  * state alone.
  *
- * answers.ts applies the decision, and owners.ts reports it. The node that is elected for an address on a link (interface) may have to stay
- * silent. These reasons for that end by themselves:
+ * answers.ts applies the decision, and owners.ts reports it. The node that is elected for an address on a link (interface) may have to
+ * withhold its answers. These reasons for that end by themselves:
  * - `BeingChecked`: when other machines have had time to answer this node's probe for the address, mostly after 0.2 to 0.3 s.
  * - `Rejoining`: when gossip has met a member after the carrier came back, or after 2.5 s.
  * - `OtherSpeakerAnswers`, `AddressConflict`: when the other machine stops answering this node's probes.
  */
-import type { Silence } from '@clarion/heartbeat'
+import type { Withholding } from '@clarion/heartbeat'
 import type { Mac } from '@clarion/inet'
 
 /** The facts about one address on one link. */
@@ -22,20 +22,20 @@ export interface AnswerFacts {
   /** The carrier has just come back, so the election may still be based on an outdated list of gossip members. */
   readonly isRejoining: boolean
   /** The reasons for which the rules about the LAN forbid an answer, such as an address conflict. */
-  readonly silences: readonly Silence[]
+  readonly withholdings: readonly Withholding[]
 }
 
 /** `LinksCut` means that this link has no carrier, and `NotOwner` that the election has not given the address to this link. */
 export type Answer =
   | { readonly why: 'Answers'; readonly absentMac: Mac | undefined }
   | { readonly why: 'LinksCut' | 'NotOwner' | 'SocketClosed' | 'Rejoining' }
-  | Silence
+  | Withholding
 
 /** The order of the checks decides which reason is reported if several apply. */
-export function decideAnswer({ hasCarrier, isHeld, absentMac, hasSocket, isRejoining, silences }: AnswerFacts): Answer {
+export function decideAnswer({ hasCarrier, isHeld, absentMac, hasSocket, isRejoining, withholdings }: AnswerFacts): Answer {
   if (!hasCarrier) return { why: 'LinksCut' }
   if (!isHeld) return { why: 'NotOwner' }
   if (!hasSocket) return { why: 'SocketClosed' }
   if (isRejoining) return { why: 'Rejoining' }
-  return silences[0] ?? { why: 'Answers', absentMac }
+  return withholdings[0] ?? { why: 'Answers', absentMac }
 }

@@ -5,13 +5,12 @@
  *     frames     heartbeats.ts    the last heartbeat of n1 is 350 ms old, and n3 reports that it hears none either
  *     verdict    election.ts      the kernel of n1 answers no probe, so the rules of @clarion/heartbeat count n1 as lost on eth0
  *     link owner election.ts      no better candidate is heard there, so this node holds 192.0.2.40
- *     silence    election.ts      no other machine is known to answer for it, so the rules about the LAN ask for none
+ *     the LAN    election.ts      no other machine is known to answer for it, so nothing makes this node withhold its answers
  *     answer     answers.ts       decideAnswer says `Answers`, and the responder sends the gratuitous ARP
  *     report     owners.ts        the main thread logs `took over`
  *
- * A link is an interface of this node, and the link owner is the node that is elected for (holds) an address on that LAN. A silence is a
- * reason not to answer for a held address, such as a conflict. A stand-in answers with the MAC of a node whose speaker is absent. The
- * table, which the main thread sends, lists the candidate nodes of each address.
+ * A link is an interface of this node, and the link owner is the node that is elected for (holds) an address on that LAN. A stand-in answers
+ * with the MAC of a node whose speaker is absent. The table, which the main thread sends, lists the candidate nodes of each address.
  */
 import type { Ip, Mac } from '@clarion/inet'
 import { createResponder, type Foreign, type Responder, type ResponderOptions, shareRouterEntries } from '@clarion/l2'

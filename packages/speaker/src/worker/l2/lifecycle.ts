@@ -3,13 +3,12 @@
  *
  *     waiting ── the table is complete ──▶ joining ── a member knows us, or a deadline ──▶ serving ── SIGTERM ──▶ leaving ──▶ closed
  *
- * A node without any carrier releases all addresses at once. When a carrier returns and some members send no heartbeats, the link stays
- * silent until gossip has rejoined. After SIGTERM the speaker announces its leave, and answers until it hears the successor of each
+ * A node without any carrier releases all addresses at once. When a carrier returns and some members send no heartbeats, the link answers
+ * nothing until gossip has rejoined. After SIGTERM the speaker announces its leave, and answers until it hears the successor of each
  * address, for at most a second.
  *
  * The table lists the candidate nodes of each address, and comes from the main thread. A speaker takes addresses only while it is serving.
- * Members are the speakers that gossip counts as alive, and peers are the addresses at which speakers may be found. A link is an interface,
- * and a silent link answers no ARP or NDP request.
+ * Members are the speakers that gossip counts as alive, and peers are the addresses at which speakers may be found. A link is an interface.
  */
 import type { Clock } from '@clarion/program'
 import type { MemberEvent, Memberlist } from 'memberlist-ts'
@@ -34,9 +33,9 @@ const MAX_LOST = 1_000
 
 type Phase = 'waiting' | 'joining' | 'serving' | 'leaving' | 'closed'
 
-/** A link whose carrier has returned. It does not answer while `isSilent`. `wasCut` means that no link of the node had a carrier before. */
+/** A link whose carrier has returned. It does not answer while `isWithheld`. `wasCut` means that no link of the node had a carrier before. */
 interface RejoinWait {
-  isSilent: boolean
+  isWithheld: boolean
   readonly wasCut: boolean
 }
 
@@ -101,8 +100,8 @@ export class Lifecycle {
     return this.#memberlist?.members().find(({ name }) => name === this.#options.node)?.address
   }
 
-  /** Whether the link must stay silent until gossip has reached the members again. The wait ends after REJOIN_MS at the latest. */
-  isRejoining = (link: number): boolean => this.#returned.get(link)?.isSilent === true
+  /** Whether the link must withhold its answers until gossip has reached the members again. The wait ends after REJOIN_MS at the latest. */
+  isRejoining = (link: number): boolean => this.#returned.get(link)?.isWithheld === true
   isLost = (node: string): boolean => this.#lost.has(node)
 
   /** Opens gossip, dials the peers, and then starts serving. `onBound` is called as soon as gossip has bound its address. */
@@ -155,16 +154,16 @@ export class Lifecycle {
     })
   }
 
-  /** Dials the gossip members again after carriers have returned, and keeps those links silent meanwhile if gossip decides any address. */
+  /** Dials the gossip members again after carriers have returned, and withholds their answers meanwhile if gossip decides any address. */
   rejoinOn({ returned, wasCut, isPortBack }: LinkChange): void {
     if (!this.#isMember) return
     if (isPortBack) this.rejoin.soon()
     const isRoundRunning = this.#returned.size > 0
     for (const link of returned) {
-      const wait = { isSilent: !this.isHeartbeatsOnly, wasCut }
+      const wait = { isWithheld: !this.isHeartbeatsOnly, wasCut }
       this.#returned.set(link, wait)
       // This link waits for the next round of dials, which could end too late, so it gets a deadline of its own.
-      if (isRoundRunning) this.#options.clock.after(REJOIN_MS, () => this.#endSilence(link, wait))
+      if (isRoundRunning) this.#options.clock.after(REJOIN_MS, () => this.#endRejoinWait(link, wait))
     }
     if (!isRoundRunning) void this.#rejoinUntilNoLinkWaits()
   }
@@ -181,16 +180,16 @@ export class Lifecycle {
       if (!this.#isMember) return
       if (this.isServing && waiting.some(([, { wasCut }]) => wasCut)) this.#becomeServing(contacted, 'LinksBack')
       for (const [link, wait] of waiting) {
-        this.#endSilence(link, wait)
+        this.#endRejoinWait(link, wait)
         if (this.#returned.get(link) === wait) this.#returned.delete(link)
       }
     }
   }
 
   /** Lets the link answer again. If its carrier has returned once more meanwhile, `wait` is no longer in the map, and nothing happens. */
-  #endSilence(link: number, wait: RejoinWait): void {
-    if (this.#returned.get(link) !== wait || !wait.isSilent || !this.#isMember) return
-    wait.isSilent = false
+  #endRejoinWait(link: number, wait: RejoinWait): void {
+    if (this.#returned.get(link) !== wait || !wait.isWithheld || !this.#isMember) return
+    wait.isWithheld = false
     this.#options.onRejoined(link)
   }
 

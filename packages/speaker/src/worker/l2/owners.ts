@@ -4,8 +4,8 @@
  * This file only reports. The election picks a link owner on each interface, and answers.ts decides whether this node answers there. Here
  * those results are reduced to one owner for each address, and changes are sent in batches.
  *
- * A link is an interface, and its link owner is the node that is elected for the address on that LAN. An owner is "silent" if it is elected
- * but cannot answer. A stand-in answers with the MAC of a node whose speaker is absent.
+ * A link is an interface, and its link owner is the node that is elected for the address on that LAN. An owner that cannot answer reports
+ * its `ownFault`. A stand-in answers with the MAC of a node whose speaker is absent.
  */
 import type { OwnFault, TableEntry } from '@clarion/core'
 import type { Ip } from '@clarion/inet'
@@ -34,7 +34,7 @@ export interface OwnersDeps {
 }
 
 /** What was last reported for an address. Lists are kept as joined strings, because there can be thousands of addresses. */
-interface Reported extends Pick<OwnerChange, 'service' | 'owner' | 'silent' | 'standsInFor'> {
+interface Reported extends Pick<OwnerChange, 'service' | 'owner' | 'ownFault' | 'standsInFor'> {
   readonly linkOwners: string
   readonly answering: string
 }
@@ -82,13 +82,13 @@ export class Owners {
     const linkOwners = this.#linkOwnersOf(address, answers)
     const owner = this.#chooseOwner(address, [...linkOwners.values()], answers)
     const isOwner = owner === node
-    const silent = isOwner && !isAnswered ? whyOwnerIsSilent(answers) : undefined
+    const ownFault = isOwner && !isAnswered ? findOwnFault(answers) : undefined
     const answering = allAnswers.flatMap(({ link, answer }) => (isAnswered && answer.why === 'Answers' ? link.name : []))
     const [standsInFor] = answers.flatMap(({ link }) => {
       if (linkOwners.get(link.name) !== owner) return []
       return election.standsInFor(link.index, address) || []
     })
-    const current = { service, owner, silent, standsInFor, linkOwners: [...linkOwners].join(), answering: answering.join() }
+    const current = { service, owner, ownFault, standsInFor, linkOwners: [...linkOwners].join(), answering: answering.join() }
 
     // A recorded cause is used up even if nothing has changed.
     const cause = this.#pendingCauses.get(address) ?? event ?? { because: isOwner ? 'Vacant' : 'AnotherHolds' }
@@ -102,7 +102,7 @@ export class Owners {
     // If no owner was reported before, a takeover from a lost node still tells who had the address.
     const lostNode = isOwner && cause.because === 'MemberLost' ? cause.member : undefined
     const before = previous?.owner ?? lostNode
-    this.#queueChange({ member: undefined, ...cause, address, service, owner, before, silent, standsInFor, linkOwners })
+    this.#queueChange({ member: undefined, ...cause, address, service, owner, before, ownFault, standsInFor, linkOwners })
     if (current.answering !== (previous?.answering ?? '')) this.#queueAnswering(address, answering)
   }
 
@@ -140,7 +140,7 @@ export class Owners {
   }
 
   /**
-   * Returns the node that answers for the address on one link. If the elected node stays silent because another speaker answers, returns
+   * Returns the node that answers for the address on one link. If the elected node withholds its answers because another speaker answers, returns
    * the node of that other speaker.
    */
   #linkOwnerOf(address: Ip, linkAnswer: LinkAnswer): string | undefined {
@@ -213,20 +213,20 @@ export class Owners {
   }
 }
 
-/** Whether the link is silent for a reason that ends within seconds. Only the outcome of such a state is reported. */
+/** Whether the link withholds its answers for a reason that ends within seconds. Only the outcome of such a state is reported. */
 const isUndecided = ({ answer }: LinkAnswer): boolean => answer.why === 'BeingChecked' || answer.why === 'Rejoining'
 
 const FAULTS_BY_PRIORITY = ['AddressConflict', 'SocketClosed', 'LinksCut'] as const
 
 /** `InterfaceMissing` is the fallback, for the case that the advertisements select no link that this node has. */
-const whyOwnerIsSilent = (answers: readonly LinkAnswer[]): OwnFault =>
+const findOwnFault = (answers: readonly LinkAnswer[]): OwnFault =>
   FAULTS_BY_PRIORITY.find((fault) => answers.some(({ answer }) => answer.why === fault)) ?? 'InterfaceMissing'
 
 function isUnchanged(current: Reported, previous: Reported | undefined): boolean {
   if (previous === undefined) return current.owner === undefined
   return (
     current.owner === previous.owner &&
-    current.silent === previous.silent &&
+    current.ownFault === previous.ownFault &&
     current.standsInFor === previous.standsInFor &&
     current.linkOwners === previous.linkOwners &&
     current.answering === previous.answering
