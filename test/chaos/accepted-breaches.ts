@@ -1,4 +1,4 @@
-/** The breaches among the seeds 1 to 2,000 that are accepted limits. test/chaos/README.md#known-breaches explains how they are used. */
+/** The breaches among the seeds of `.ci/run --full` that are accepted limits. test/chaos/README.md#known-breaches explains how they are used. */
 import type { Breach } from './judge-answers.ts'
 
 export interface AcceptedBreach {
@@ -24,11 +24,24 @@ const ACCEPTED: readonly AcceptedBreach[] = [
   movesIn(1331, '192.0.2.42'),
 ].flat()
 
+/** These are the entries for `--nodes`, by the size of the LAN. */
+const ON_LARGER_LANS: Readonly<Record<number, readonly AcceptedBreach[]>> = {
+  8: [
+    // A standby without a gateway loses nine of ten frames.
+    movesIn(112, '192.0.2.152', '2001:db8:1::152'),
+    // A speaker starts just after the owner's has paused.
+    movesIn(137, '192.0.2.155', '2001:db8:1::155'),
+  ].flat(),
+}
+
+export const listAccepted = (nodes: number | undefined): readonly AcceptedBreach[] =>
+  nodes === undefined ? ACCEPTED : (ON_LARGER_LANS[nodes] ?? [])
+
 /** `stale` has a breach for each entry that occurs less often than it says. A history without a seed has no entries. */
 export function compareWithAccepted(
   seed: number | undefined,
   found: readonly Breach[],
-  list: readonly AcceptedBreach[] = ACCEPTED,
+  list: readonly AcceptedBreach[],
 ): Readonly<Record<'accepted' | 'unlisted' | 'stale', readonly Breach[]>> {
   const accepted: Breach[] = []
   const stale: Breach[] = []
