@@ -1,5 +1,5 @@
 /**
- * The timeouts and intervals of the worker's layer 2. Those of the failover rules are in timing.ts of @clarion/heartbeat.
+ * The timeouts and intervals of the worker's layer 2. Those of the failover rules are in @clarion/heartbeat.
  *
  * A speaker "serves" once it has joined gossip and may take addresses (lifecycle.ts). "The pass" is the periodic reconcile of all addresses
  * in answers.ts. "Members" are the speakers that gossip counts as alive.
