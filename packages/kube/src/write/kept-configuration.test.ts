@@ -22,3 +22,13 @@ test.each([403, 500, undefined])('a copy that cannot be read or parsed does not 
   if (status !== undefined) server.failures.set(key, status)
   expect(await cluster.keptConfig?.()).toHaveProperty('unread')
 })
+
+test.each([
+  ['this release', undefined, []],
+  ['a release without BGP', { data: {} }, ['tor', 'spine']],
+])('a copy from %s lists its dormant peers once', async (_, stored, dormant) => {
+  const { cluster } = await openStaleController(stored ? { [`configmaps/${KEPT_CONFIG_NAME}`]: stored } : {})
+  await cluster.perform({ do: 'keep-config', objects })
+  for (const peers of [['tor', 'spine'], ['later']]) await cluster.perform({ do: 'list-dormant-peers', peers })
+  expect(await cluster.dormantPeers?.()).toEqual(dormant)
+})

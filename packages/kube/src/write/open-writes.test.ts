@@ -53,7 +53,16 @@ async function stage(writer: string, nodes = 0, random = () => 0) {
     isInTerm: () => server.leads,
   }
   const kinds = ['Node', 'AddressQuota', 'AddressReservation'] as const
-  const cluster = openApiCluster({ client, kinds, writer, namespace: 'x', clock, random, wallNow: () => 0, ...lease })
+  const cluster = openApiCluster({
+    client,
+    kinds,
+    writer,
+    namespace: 'x',
+    clock,
+    random,
+    wallNow: () => 0,
+    ...(writer === 'controller' && lease),
+  })
   await cluster.synced
   /** Returns the methods of the requests in this time. */
   const pass = async (ms: number) => {

@@ -1,6 +1,6 @@
 /** Writes that were planned from a stale cache must not take an IP from a Service, nor give one to two Services. */
-import type { Effect } from '@clarion/core'
-import { BACKUP, type PlainObject } from '@clarion/kinds'
+import { ADDRESS_ASSIGNED, ANNOUNCED, type Effect } from '@clarion/core'
+import { BACKUP, type PlainObject, textAt } from '@clarion/kinds'
 import { describe, expect, test } from '@jest/globals'
 import { ip } from '../../../inet/src/testing/addresses.ts'
 import { dropClaim, leftBehind } from './leave.ts'
@@ -114,13 +114,21 @@ test('the end of a cooldown deletes its claim', async () => {
   expect([await cluster.perform(effect), server.writes]).toEqual([{ done: true }, [`DELETE ${CLAIM}`]])
 })
 
+test('the end of a cooldown checks the stored claim if the cache has none', async () => {
+  const [effect] = END_COOLDOWN
+  const { server, cluster } = await openStaleController({})
+  server.patch(CLAIM, ASSIGNED)
+  expect([await cluster.perform(effect), server.writes]).toMatchObject([{ why: 'Conflict' }, []])
+})
+
 describe('a Service that is to get the IP', () => {
   const create: Effect = { do: 'claim-address', ...ofApi, pool: 'lan' }
   const join: Effect = { do: 'join-claim', ...ofApi }
 
   test('creates the claim, which is in the cache at once', async () => {
-    const { cluster } = await openStaleController({})
+    const { server, cluster } = await openStaleController({})
     expect(await cluster.perform(create)).toEqual({ done: true })
+    expect(server.lastWritePath).toContain('fieldManager=clarion-controller') // Otherwise it could pass for a claim from a backup.
     expect(cluster.facts.claims.get(address)?.holders).toMatchObject([{ uid: 'api' }])
   })
 
@@ -184,6 +192,17 @@ describe('the status of a Service', () => {
     expect(cluster.facts.services.get('shop/web')?.ips).toEqual([address])
     expect(server.objects.get(WEB)).toMatchObject({ metadata: { annotations: { [BACKUP]: expect.stringContaining(address) } } })
   })
+})
+
+test.each([
+  [ADDRESS_ASSIGNED, true],
+  [ANNOUNCED, false],
+] as const)('the first condition %s of a Service from MetalLB backs its IP up: %s', async (type, backsUp) => {
+  const { server, cluster } = await start(ASSIGNED, { ...SERVICE, status: { loadBalancer: { ingress: [{ ip: address }] } } })
+  const condition = { type, status: 'True', reason: 'Assigned', message: '' } as const
+  await cluster.perform({ do: 'write-condition', service: 'shop/web', uid: 'web', ...condition })
+  const backup = textAt(server.objects.get(WEB), 'metadata', 'annotations', BACKUP) ?? ''
+  expect([server.writes.length, backup.includes(address)]).toEqual([1, backsUp])
 })
 
 describe('the choice of a reservation', () => {

@@ -12,6 +12,7 @@ class StoringServer {
   readonly failures = new Map<string, number>()
   /** The writes that were stored, as `METHOD key`. */
   readonly writes: string[] = []
+  lastWritePath = ''
   /** Runs when a write arrives, so that a test can put another writer's change just before it. */
   beforeWrite = (): void => {}
   #version = 0
@@ -24,7 +25,7 @@ class StoringServer {
     return object
   }
 
-  request = async ({ method, path, body, checkBeforeSend }: ApiRequest): Promise<ApiAnswer> => {
+  request = async ({ method, path, body, patch, checkBeforeSend }: ApiRequest): Promise<ApiAnswer> => {
     const refusal = checkBeforeSend?.()
     if (refusal !== undefined) return answered(503, { message: refusal }, undefined)
     const [, plural, name = textAt(body, 'metadata', 'name')] =
@@ -32,6 +33,8 @@ class StoringServer {
     const key = `${plural}/${name}`
     const failure = this.failures.get(key)
     if (failure !== undefined) return answered(failure, {}, undefined)
+    if (!['GET', 'POST', 'DELETE'].includes(method) && !(method === 'PATCH' && patch)) return answered(415, {}, undefined)
+    if (method !== 'GET') this.lastWritePath = path
     if (method !== 'GET') return this.#write(method, key, body as PlainObject)
     const items = [...this.objects].flatMap(([other, object]) => (other.startsWith(`${plural}/`) ? [object] : []))
     const found = name === undefined ? { metadata: { resourceVersion: `${this.#version}` }, items } : this.objects.get(key)
