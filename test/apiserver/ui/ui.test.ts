@@ -174,7 +174,7 @@ describe('the page', { skip: whyNoLan() ?? whyNoBrowser() ?? false, timeout: 480
     assert.equal(await page.locator('.old .card li').count(), 13)
     const { width = 0, height = 0 } = page.viewportSize() ?? {}
     await page.setViewportSize({ width, height: 300 })
-    await partOf(page, 'Services').locator('li').last().scrollIntoViewIfNeeded()
+    await partOf(page, 'Services').locator('tr').last().scrollIntoViewIfNeeded()
     const [headline, banner] = await Promise.all([page.locator('h1').boundingBox(), page.locator('main > .stale').boundingBox()])
     assert.deepEqual([Number(headline?.y) < 0, banner?.y], [true, 0], 'the banner stays when the headline has scrolled away')
     await page.setViewportSize({ width, height })

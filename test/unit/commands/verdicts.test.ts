@@ -152,6 +152,7 @@ describe('kube-vip serves an IP outside the pools', () => {
     for (const line of ['doctor --no-connect', 'explain shop/console']) {
       const said = await terminal.run(line)
       expect(said).toMatch(/if kube-vip should serve the Service, recreate/)
+      expect(said).not.toMatch(/OutsideEveryPool: .*OutsideEveryPool: /s)
       expect(said).not.toMatch(/add 192\.0\.2\.100\/32|put its addresses into/)
     }
   })

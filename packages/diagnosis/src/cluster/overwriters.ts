@@ -1,11 +1,14 @@
 /** Finds the other load balancers that keep writing an IP outside the pools into the status of a Service. */
 import { readOverwriter, type ServiceKey, type ServiceView } from '@clarion/core'
 import { cidrContains, type Ip } from '@clarion/inet'
+import { printable } from '@clarion/program/printable'
 import * as z from 'zod'
 import { mapInBatches } from './batches.ts'
 import type { ClusterConnection } from './connection.ts'
 import type { Decided } from './decide.ts'
 import { openLists } from './service-objects.ts'
+
+const MAX_MANAGER_LENGTH = 128 // the API server's limit
 
 const event = z.object({ involvedObject: z.object({ uid: z.string().optional() }), message: z.string().default('') })
 
@@ -36,7 +39,9 @@ export async function readOverwriters(
   async function readManagerFromEvent({ namespace, uid }: ServiceView): Promise<string | undefined> {
     const events = await list(`/api/v1/namespaces/${namespace}/events?fieldSelector=reason%3DStatusOverwritten`, event)
     const own = events?.filter(({ involvedObject }) => involvedObject.uid === uid)
-    return own?.flatMap(({ message }) => readOverwriter(message) ?? []).at(-1)
+    const manager = own?.flatMap(({ message }) => readOverwriter(message) ?? []).at(-1)
+    // Tenants can write events.
+    return manager && printable(manager, MAX_MANAGER_LENGTH)
   }
 
   const suspects = unheld.flatMap((service) => {

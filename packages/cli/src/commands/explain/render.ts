@@ -83,7 +83,7 @@ function renderDecision(
   }
   let text = `  ${summaries[decision] ?? 'is not handled by Clarion'}\n`
   if (refusal !== null) text += renderReason(refusal, paint)
-  if (lost !== null) text += renderReason(lost, paint)
+  if (lost !== null && lost.message !== refusal?.message) text += renderReason(lost, paint)
   if (additional !== null) text += renderReason(additional, paint, 'no second address, ')
   const rows = pools.map(({ pool, says, family, remedy }) => [pool, says, family ?? '-', remedy || '-'])
   if (rows.length > 0) text += table(['POOL', 'ANSWER', 'FAMILY', 'FIX'], rows, '  ')

@@ -162,7 +162,7 @@ export function findOverwritten({ connection, overwriters }: Evidence): readonly
     if (nodeOf(ip, connection.facts.nodes) !== undefined) return []
     const message = `${manager} writes its status too, and no pool has ${ip}`
     const remedy = `${overwriterRemedy(manager)}. Put that IP into a pool only when nothing else announces it`
-    return { ...problem(message, remedy), name, is: 'service', state: 'status overwritten', why: 'StatusOverwritten' }
+    return { ...problem(message, remedy), name, is: 'service', state: 'status overwritten' }
   })
 }
 
