@@ -14,14 +14,15 @@ test.each<FaultName>(['etcd-pause', 'leader-stop', 'lost-answers'])(
   TIMEOUT_MS,
 )
 
-test.each<[FaultName, 1 | 2]>([
-  ['controllers-cut-off', 1],
-  ['slow-admission', 1],
-  ['stalled-standby', 2],
+// A hold of the team's Services protects all other IPs too, so these seeds have a round without one.
+test.each<[fault: FaultName, replicas: 1 | 2, seed: number]>([
+  ['controllers-cut-off', 1, 1],
+  ['slow-admission', 1, 1],
+  ['stalled-standby', 2, 5],
 ])(
-  'no Service gets a wrong IP or stays without one in two rounds of %s, with %i controllers',
-  async (fault, replicas) => {
-    expect(await playHistory(1, { rounds: [[fault], [fault]], replicas, hasBgp: false, marksPods: false })).toEqual([])
+  'no Service gets a wrong IP or stays without one in two rounds of %s (replicas: %i)',
+  async (fault, replicas, seed) => {
+    expect(await playHistory(seed, { rounds: [[fault], [fault]], replicas, hasBgp: false, marksPods: false })).toEqual([])
   },
   TIMEOUT_MS,
 )
