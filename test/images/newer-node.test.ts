@@ -40,7 +40,7 @@ describe('with Node 26', { skip: whyNoIsolation() ?? whyNoKubectl() ?? false, ti
     const cluster = { nodes: [{ name: 'n1', ip: '192.0.2.11' }], addresses: ['192.0.2.128/25'], secret: 'two-and-twenty-letters' }
     for (const [name, text] of clusterManifests(cluster)) writeFileSync(join(manifests, name), text)
     for (const [words, expected] of [
-      [['pools'], /^lan .*192\.0\.2\.128\/25/m],
+      [['pools'], /^lan +ipv4 +128 /m],
       [['plan'], /192\.0\.2\.128/],
       [
         ['doctor', '-o', 'wide', '127.0.0.1'],
