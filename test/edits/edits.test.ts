@@ -14,7 +14,7 @@ test.each([
     const outcomes = new Set<string>()
     for (let seed = 1; seed <= edits / EDITS_PER_SEED; seed++) {
       for await (const { findings, planned, after } of playEdits(seed, openBackend)) {
-        outcomes.add(after.token === undefined ? `exit ${planned.code}` : 'held')
+        outcomes.add(!after.isHeld ? `exit ${planned.code}` : 'held')
         for (const { breach, exception } of findings) if (exception === undefined) breaches.push(`seed ${seed}: ${breach}`)
       }
     }

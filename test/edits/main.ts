@@ -45,7 +45,7 @@ function show({ site, writes, planned, before, after }: Played): void {
   }
   for (const [name, one] of Object.entries(services))
     console.log(name, JSON.stringify(Object.values(one)), describe(before, name), '→', describe(after, name))
-  console.log(`held: ${after.token !== undefined}\n${renderPlan(planned.report, PLAIN)}`)
+  console.log(`held: ${after.isHeld}\n${renderPlan(planned.report, PLAIN)}`)
 }
 
 async function judgeSeeds(): Promise<void> {
@@ -56,7 +56,7 @@ async function judgeSeeds(): Promise<void> {
       const { names, findings, planned, after } = played
       const breaches = findings.filter(({ exception }) => exception === undefined)
       const words = findings.map(({ breach, exception }) => (exception ? `${breach}, excused by ${exception}` : breach))
-      for (const word of [after.token ? 'held' : `plan exits ${planned.code}`, ...words]) tally[word] = (tally[word] ?? 0) + 1
+      for (const word of [after.isHeld ? 'held' : `plan exits ${planned.code}`, ...words]) tally[word] = (tally[word] ?? 0) + 1
       for (const { breach, services } of breaches) console.log(`seed ${seed}, ${names.join(' and ')}: ${breach} for ${services}`)
       if (breaches.length > 0) failed++
       if (breaches.length > 0 && values.show) show(played)

@@ -10,7 +10,7 @@ import { NAMESPACE } from '@clarion/lab/cluster/manifests'
 import { ipsIn } from '../../edits/judge.ts'
 import { type Played, playEdits } from '../../edits/play.ts'
 import { fileOf, manifestsOf, NODES, TEAMS, type Write } from '../../edits/site.ts'
-import { findToken } from '../../edits/token.ts'
+import { findToken, reportsHold } from '../../edits/token.ts'
 import { clarion } from '../support/clarion.ts'
 import { MERGE } from '../support/lane.ts'
 import type { RunningProgram } from '../support/programs.ts'
@@ -27,7 +27,7 @@ async function chooseEdits(): Promise<ReadonlyMap<string, Played>> {
   for (let seed = 1; chosen.size < EDITS; seed++) {
     const played: Played = (await playEdits(seed).next()).value
     const { names, writes, planned, after } = played
-    const title = `${names.join(' and ')}: ${after.token ? 'held' : `plan exits ${planned.code}`}`
+    const title = `${names.join(' and ')}: ${after.isHeld ? 'held' : `plan exits ${planned.code}`}`
     if (planned.code === 1 || (writes.length > 1 && names.length === 1)) chosen.set(title, played)
   }
   return chosen
@@ -66,10 +66,11 @@ describe('random edits at an API server', { timeout: 900_000 }, () => {
     await controller.log.message('leading', { within: WITHIN_MS })
     const isAdopted = (one: PlainObject) =>
       statusAddresses(one).length === 0 || textAt(one, 'metadata', 'annotations', 'metallb.io/ip-allocated-from-pool')
-    await stage.witness.until('the adoption', () => (before.token ? readToken() : stage.services().every(isAdopted)), WITHIN_MS)
+    await stage.witness.until('the adoption', () => (before.isHeld ? isHeld() : stage.services().every(isAdopted)), WITHIN_MS)
   }
 
   const readToken = () => findToken(stage.witness.now(STATES_AT)[0])
+  const isHeld = () => reportsHold(stage.witness.now(STATES_AT)[0])
   const readIps = (name: string) =>
     statusAddresses(stage.services().find((one) => textAt(one, 'metadata', 'name') === name) ?? {})
   const run = (...words: string[]) => clarion(words, { KUBECONFIG: stage.lane.server.kubeconfig('admin') })
@@ -93,12 +94,12 @@ describe('random edits at an API server', { timeout: 900_000 }, () => {
       for (const one of writes) await write(one)
       const findLosers = (ipsOf: (name: string) => readonly string[]) =>
         Object.keys(site.services).filter((name) => ipsIn(before, name).some((ip) => !ipsOf(name).includes(ip)))
-      const expected = { losers: findLosers((name) => ipsIn(after, name)), isHeld: after.token !== undefined }
-      const see = () => ({ losers: findLosers(readIps), isHeld: readToken() !== undefined })
+      const expected = { losers: findLosers((name) => ipsIn(after, name)), isHeld: after.isHeld }
+      const see = () => ({ losers: findLosers(readIps), isHeld: isHeld() })
       await stage.witness.until(JSON.stringify(expected), () => isDeepStrictEqual(see(), expected), WITHIN_MS)
       await sleep((DELAY_SECONDS + 1) * 1_000) // A wrong release would happen by then.
       assert.deepEqual(see(), expected)
-      if (expected.isHeld) assert.match((await run('pools')).printed, new RegExp(`confirm-release=${readToken()}`))
+      if (after.token !== undefined) assert.match((await run('pools')).printed, new RegExp(`confirm-release=${readToken()}`))
     })
   }
 })
