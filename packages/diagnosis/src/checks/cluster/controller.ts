@@ -99,8 +99,8 @@ function whyNotLeading({ pod, node, stoppedBy, missing, healthPort }: Controller
       remedy: `read the reason in its log, for example that etcd is full, or that an admission webhook does not answer: kubectl -n ${namespace} logs ${pod}`,
     }
   return {
-    message: 'it does not renew the Lease',
-    remedy: `read the reason in its log, for example that etcd is full: kubectl -n ${namespace} logs ${pod}. If that times out, its node ${node} is down. If the log says that it does not reach the API server, ${REACH_API_SERVER}`,
+    message: 'it does not renew the Lease, or cannot take the free Lease',
+    remedy: `read the reason in its log, for example that etcd is full, or that an admission webhook does not answer: kubectl -n ${namespace} logs ${pod}. If that times out, its node ${node} is down. If the log says that it does not reach the API server, ${REACH_API_SERVER}`,
   }
 }
 

@@ -61,7 +61,7 @@ test('a controller on a dead node is reported as that, unless its replacement ca
   expect(describe({ ...dead, pod: 'standby', node: 'n1', missing: [] }, dead)).toContain('Pod old: its node n2 is lost')
   expect(describe(dead, { ...dead, pod: 'new', node: '' })).toContain('Pod new: it is not scheduled')
   expect(describe({ ...dead, node: 'n1' })).toContain('does not renew the Lease')
-  expect(describe({ ...dead, node: 'n1', missing: [] })).toContain('cannot take the free Lease')
+  expect(describe({ ...dead, node: 'n1', missing: [] })).toContain('it is ready, but cannot take the free Lease')
 })
 
 test.each([
