@@ -4,7 +4,7 @@ import type { Heartbeat, NodeId } from '../wire/heartbeat.ts'
 import type { AddressCandidates, ElectionOptions, Speaker } from './contest.ts'
 import type { HeartbeatEffect } from './effects.ts'
 import type { Failbacks } from './failbacks.ts'
-import type { Probes } from './lan/probes.ts'
+import type { ArpBudget } from './lan/arp-budget.ts'
 import type { StandIns } from './stand-ins.ts'
 
 /** The owner of an address according to MetalLB's gossip election (gossip-rule.ts), and since when it has been the owner. */
@@ -61,8 +61,8 @@ export interface Common {
   readonly byGossip: ReadonlyMap<Ip, ByGossip>
   /** False if this speaker sends no heartbeats. MetalLB's gossip election then decides every address. */
   readonly electsByHeartbeat: boolean
-  /** The queue and the rate limit of this node's ARP and NDP probes. */
-  readonly probes: Probes
+  /** The rate limit of this node's ARP and NDP frames. */
+  readonly budget: ArpBudget
   /**
    * Whether any feature in use needs probes for this purpose: `verdict` to decide whether another node is lost, or `isolation` to decide
    * whether this node is cut off. Needless probes are avoided, because switches count every ARP frame, also in a cluster that uses only
@@ -71,7 +71,7 @@ export interface Common {
   readonly needsProbes: (purpose: 'verdict' | 'isolation') => boolean
   readonly failbacks: Failbacks
   readonly standIns: StandIns
-  /** Reports that the owner of the address may have changed. This causes a `review` effect. */
-  readonly markDirty: (address: Ip) => void
+  /** Tells the speaker, by a `review` effect, that the owners of the address may have changed. */
+  readonly reportOwners: (address: Ip) => void
   readonly emit: (effect: HeartbeatEffect) => void
 }

@@ -1,7 +1,7 @@
 /**
  * Probes the default gateway of one link by ARP or NDP. An answer shows that this node is on the clients' side of any network split.
  *
- * link-checks.ts decides when to probe, and side.ts draws the conclusions. Every probe needs room in the link's ARP budget (lan/probes.ts).
+ * link-checks.ts decides when to probe, and side.ts draws the conclusions. Every probe needs room in the link's ARP budget (lan/arp-budget.ts).
  */
 import type { Common } from './common.ts'
 import { CHECK_GATEWAY_EVERY_MS, LONG_AGO, PROBE_GATEWAY_EVERY_INTERVALS, unhurried } from './timing.ts'
@@ -22,7 +22,7 @@ export class Gateway {
   isReliable = false
   /** When the oldest unanswered probe was sent. */
   unansweredSince = Number.POSITIVE_INFINITY
-  /** When the gateway or a member was last heard again after probes had been lost. That indicates a lossy link, not a dead gateway. */
+  /** When a series of lost probes last ended, by an answer or by `forgetHistory`. That indicates a lossy link, and not a dead gateway. */
   lossEndedAt = LONG_AGO
   readonly #common: Common
   readonly #link: GatewayLink
@@ -51,7 +51,7 @@ export class Gateway {
 
   /** Sends a probe if one is due, and returns when the next one is due. */
   probe(everyMs: number, now: number): number {
-    const { probes } = this.#common
+    const { budget } = this.#common
     const slowMs = PROBE_GATEWAY_EVERY_INTERVALS * unhurried(this.#link.intervalMs)
     const dueAt = (): number => this.#probedAt + (this.#unanswered < MAX_URGENT ? everyMs : slowMs)
     if (now >= dueAt() && this.#send(now)) {
@@ -60,7 +60,7 @@ export class Gateway {
       this.unansweredSince = Math.min(this.unansweredSince, now)
       this.#probedAt = now
     }
-    return Math.max(dueAt(), probes.roomAt('gateway', this.#link.index))
+    return Math.max(dueAt(), budget.roomAt('gateway', this.#link.index))
   }
 
   /**
@@ -95,7 +95,7 @@ export class Gateway {
 
   #send(now: number): boolean {
     const { index: link } = this.#link
-    const hasRoom = this.#common.probes.take('gateway', link, now)
+    const hasRoom = this.#common.budget.take('gateway', link, now)
     if (hasRoom) this.#common.emit({ do: 'probe-gateway', link })
     return hasRoom
   }

@@ -1,6 +1,7 @@
 import { expect, test } from '@jest/globals'
 import fc from 'fast-check'
-import { type Check, Health, isHealthier } from './health.ts'
+import { Health } from './health.ts'
+import { type Check, isHealthier } from './health-checks.ts'
 
 const [FORWARDING, PROXY, VIEW] = ['ForwardingOff', 'ProxyUnhealthy', 'ClusterViewStale'] as const
 

@@ -9,7 +9,8 @@
  *                             └── our process was paused, ───┘
  *                                 or a frame ends a gap
  *
- * Listening ends even if interruptions keep coming: after `doubtMs` (1.4 s), the short spells between them add up.
+ * Listening ends even if interruptions keep coming: after `doubtMs` (1.4 s), the short spells between them add up. Each interruption also
+ * restarts the deadlines of the silent members (member.ts).
  */
 import type { FailoverLink } from './common.ts'
 import type { Members } from './members.ts'
@@ -68,7 +69,15 @@ export class Hearing {
     return SILENT_AFTER_INTERVALS * this.#link.intervalMs
   }
 
-  /** Since when we count as having listened without a gap. Normally that is the end of the last interruption. */
+  /**
+   * Since when we count as having listened without a gap. That is the end of the last interruption, unless a series gives an earlier time.
+   * Take a process that runs for 200 ms at 0, 500, 1,000 and 1,500 ms, and so never listens for 350 ms:
+   *
+   *     at          with earlier spells     but not before     result     the link is open from
+   *     500         300                     1,050              500        850
+   *     1,000       600                     1,050              1,000      1,350
+   *     1,500       900                     1,050              1,050      1,400, so at once
+   */
   get listeningSince(): number {
     const { firstEndedAt, lastEndedAt, listenedMs } = this.#series
     const withEarlierSpells = lastEndedAt - listenedMs
@@ -77,7 +86,7 @@ export class Hearing {
     return Math.min(lastEndedAt, Math.max(earliest, withEarlierSpells))
   }
 
-  /** When the link is `Open`. A port that may be blocked waits for its first frame, but only for as long as one is expected. */
+  /** When the link is `Open`. A blocked port awaits its first frame. That wait counts from the start of the series, or a flapping carrier would never end it. */
   get listeningUntil(): number {
     const listenedAt = this.listeningSince + this.listeningMs
     if (!this.mayBeBlocked) return listenedAt

@@ -4,9 +4,6 @@
  * Up to MAX_LISTED_HOLDS holds are all listed in each heartbeat. With more, a heartbeat lists only the changes. It always carries the
  * count and a digest of all holds, so a receiver notices a missed change, and then requests the full list.
  *
- * An owner declines an address to ask the others to take it. It does so if it is no candidate any more, if it lacks its CNI agent, if it
- * hears a candidate that the operator prefers, or if its NIC lacks the route and does not hear the NIC that has it.
- *
  * Each hold has a term: a number that decides between two owners of one address. The higher one wins (standing.ts).
  */
 import type { Ip } from '@clarion/inet'
@@ -156,8 +153,8 @@ export class HeardHolds extends HoldSet {
   /** Applies a heartbeat. Returns the addresses whose hold has changed, and the holds that it newly lists as stopped. */
   applyHeartbeat(heartbeat: Heartbeat, at: number): { readonly changed: Iterable<Ip>; readonly stopped: readonly Hold[] } {
     const stopped = heartbeat.holds.filter((hold) => hold.stopped)
-    const before = this.#stopped
-    if (stopped.length > 0 || before.size > 0) this.#stopped = new Set(stopped.map(({ address }) => address))
+    const knownAsStopped = this.#stopped
+    if (stopped.length > 0 || knownAsStopped.size > 0) this.#stopped = new Set(stopped.map(({ address }) => address))
     const changed = new Set<Ip>()
     // The digest leaves `standsInFor` out, so the listed holds must show a change of it.
     const isKnown = ({ address, standsInFor }: Hold): boolean => this.get(address)?.standsInFor === standsInFor
@@ -170,7 +167,7 @@ export class HeardHolds extends HoldSet {
     if (listsAllHolds) this.#removeUnlisted(heartbeat.holds, changed)
     for (const hold of heartbeat.holds) if (!hold.stopped && this.set(hold.address, hold)) changed.add(hold.address)
     this.differsSince = this.matches(heartbeat) ? undefined : (this.differsSince ?? at)
-    return { changed, stopped: stopped.filter(({ address }) => !before.has(address)) }
+    return { changed, stopped: stopped.filter(({ address }) => !knownAsStopped.has(address)) }
   }
 
   /**
@@ -185,6 +182,7 @@ export class HeardHolds extends HoldSet {
       listing.set(hold.address, hold)
       if (this.set(hold.address, hold)) changed.add(hold.address)
     }
+    // No frame marks the start or the end of a list. Pieces add up until they match the digest, or are too many to match.
     if (listing.matches(heartbeat)) {
       for (const address of [...this.addresses()]) if (!listing.has(address) && this.delete(address)) changed.add(address)
       this.differsSince = undefined

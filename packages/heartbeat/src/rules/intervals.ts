@@ -3,8 +3,6 @@
  * received heartbeats within a CPU budget, and the one that outlasts the gap when a bond switches NICs. Each heartbeat states its interval,
  * so every member is timed by the interval of its own link.
  *
- * Heartbeats normally run on links that an advertisement selects, and on those of the gossip address and of BGP sessions.
- *
  * A link's members are the other interfaces whose heartbeats arrive there. A link without any is called lonely.
  */
 

@@ -1,12 +1,12 @@
 /**
- * Decides whether this node is isolated: it cannot deliver packets to the pods of other nodes. Heartbeats on the node link (the link of the
- * gossip address) show that first. But heartbeats and ARP also pass where IP packets do not, for example when a VPN takes over a node's
- * routes. So a node is also isolated if gossip reaches nobody from here, while two other nodes still gossip.
+ * Decides whether this node is isolated: it cannot deliver packets to the pods of other nodes, and so ranks behind them. The way to the pods
+ * is the *node link*, which has the gossip address. There are three signs:
  *
- * While a speaker doubts its own gossip contact (contact.ts of the speaker), its heartbeats do not say that it gossips. So a fault that
- * stops gossip on all nodes isolates none of them, if their node links carry heartbeats.
+ * 1. The node link has no carrier.
+ * 2. Nobody is heard on it, while another link still hears a node that should be. Without that node, all others may simply be dead.
+ * 3. Gossip reaches nobody, while it works on a node that we hear. Heartbeats pass where IP does not, as when a VPN takes our routes.
  *
- * An isolated node ranks behind the others (ranking.ts). A member is another interface whose heartbeats arrive on one of our links.
+ * A fault that stops gossip on all nodes isolates none, because then no heartbeat says that its sender gossips.
  */
 import type { NodeId } from '../wire/heartbeat.ts'
 import type { GossipMembers } from './common.ts'
@@ -27,18 +27,20 @@ export interface IsolationContext {
 export function isIsolated(context: IsolationContext, now: number): boolean {
   const { gossip, nodeLink } = context
   if (nodeLink?.hasCarrier === false) return true
+  // A node link without Ethernet, such as a tunnel, carries no heartbeats, so only its device tells.
   const isCutOff = nodeLink === undefined ? gossip.isCutOff?.() === true : nodeLink.reception.traffic.lacksPeers(now)
-  // The node link is cut off. That isolates us only if some other node is still heard, because all others may be dead.
-  // A node that this link has never heard may be in another subnet, so it counts only if gossip fails too.
-  const isAlone = gossip.isAlone?.() === true
-  const isMissed = ({ node }: LinkMember): boolean => isAlone || nodeLink === undefined || nodeLink.members.of(node).length > 0
-  if (isCutOff) return listStaying(context, now).some(isMissed)
-  if (!isAlone) return false
-  // Gossip reaches nobody. The fault is ours if gossip has had time to meet a node that we hear, and still works there. Without heartbeats
-  // on the node link, hearing that node is enough.
-  const showsOurFault = (member: LinkMember): boolean =>
-    isKnownForLong(member, now) && (nodeLink === undefined || member.beat.gossips === true)
-  return listStaying(context, now).some(showsOurFault)
+  if (isCutOff) return listStaying(context, now).some((member) => isExpectedOnNodeLink(context, member))
+  return gossip.isAlone?.() === true && listStaying(context, now).some((member) => showsThatGossipWorks(context, member, now))
+}
+
+/** A node that the node link has never heard may be in another subnet, so it counts only if gossip fails too. */
+function isExpectedOnNodeLink({ gossip, nodeLink }: IsolationContext, { node }: LinkMember): boolean {
+  return nodeLink === undefined || nodeLink.members.of(node).length > 0 || gossip.isAlone?.() === true
+}
+
+/** Without heartbeats on the node link, it is enough that gossip has had time to meet the member. */
+function showsThatGossipWorks({ nodeLink }: IsolationContext, { heardSince, beat }: LinkMember, now: number): boolean {
+  return now - heardSince >= GOSSIP_MEETS_WITHIN_MS && (nodeLink === undefined || beat.gossips === true)
 }
 
 /**
@@ -46,7 +48,7 @@ export function isIsolated(context: IsolationContext, now: number): boolean {
  * gossip. Two nodes that lose each other learn it from gossip at different times, so the first one to be isolated is not necessarily worse
  * off.
  */
-export function hasNodeLinkBeside({ gossip, nodeLink }: IsolationContext, node: NodeId): boolean {
+export function mayReachOthersThan({ gossip, nodeLink }: IsolationContext, node: NodeId): boolean {
   return (nodeLink !== undefined && nodeLink.heardOf(node).length === 0) || gossip.isAloneWith?.(node) !== true
 }
 
@@ -58,5 +60,3 @@ export function listStaying({ self, links }: IsolationContext, now: number): rea
   const members = [...links.values()].flatMap((link) => [...link.members.all()])
   return members.filter((member) => member.node !== self && !member.beat.leaving && member.isHeard(now))
 }
-
-const isKnownForLong = ({ heardSince }: LinkMember, now: number): boolean => now - heardSince >= GOSSIP_MEETS_WITHIN_MS

@@ -1,6 +1,6 @@
 /**
  * Decides when to test our own link, by a probe of the gateway or by reading the NIC's receive counter. Switches count ARP frames, so the
- * gateway is probed only as often as a decision needs it. A member is another speaker on the link.
+ * gateway is probed only as often as a decision needs it. A member is another speaker's interface on the link.
  *
  *     situation                                                  the counter         the gateway
  *     all is well                                                                    once a minute, to learn whether it answers
@@ -75,6 +75,7 @@ export class LinkChecks {
     if (isAllWell) gateway.forgetHistory(now)
 
     if (!this.#link.facts.hasGateway || !this.#common.needsProbes('verdict')) return
+    // The requests of this tick have just been sent (link-rules.ts).
     const hasGotLastRequest = ({ verdict, askedAt }: LinkMember): boolean => verdict === 'AwaitsAnswer' && askedAt === now
     if (isNobodyOnTime && others.some(hasGotLastRequest)) gateway.probeBeforeVerdict(now)
     if (side.needsGateway) this.wakeAt = Math.min(this.wakeAt, gateway.probe(this.#link.intervalMs, now))
@@ -98,6 +99,7 @@ export class LinkChecks {
       this.#common.emit({ do: 'count-frames', link })
     }
     if (isUrgent) this.wakeAt = this.#counterReadAt + urgentMs
+    // Even a speaker without addresses needs this probe if it has two links, to learn whether it is isolated.
     if (facts.hasGateway && this.#common.needsProbes('isolation')) gateway.probe(everyMs, now)
   }
 

@@ -16,11 +16,13 @@ export interface Answers {
 
 /** `received` are the members of other nodes whose heartbeats arrive. */
 export function isMute(received: readonly LinkMember[], { lastAnswerAt, gatewayAnsweredAt }: Answers, now: number): boolean {
+  if (received.length === 0) return false
+  // The member has stopped listing us, and no probe was answered since then.
   const showsNoFrameOfOurs = ({ leftOutSince }: LinkMember): boolean => leftOutSince !== undefined && lastAnswerAt <= leftOutSince
   if (!received.every(showsNoFrameOfOurs)) return false
   // A member stays heard for a moment after it has left us out. Our probes need that time, or each deaf owner would first look like our fault.
   if (received.every((member) => member.isHeard(now))) return false
-  const gatewayUsedToAnswer = now - gatewayAnsweredAt < 2 * CHECK_GATEWAY_EVERY_MS
+  const gatewayUsedToAnswer = now - gatewayAnsweredAt < 2 * CHECK_GATEWAY_EVERY_MS // Its latest routine check may be the first to fail.
   return gatewayUsedToAnswer || receiveEachOther(received)
 }
 

@@ -17,8 +17,9 @@ import type { Withholding } from './lan/withholdings.ts'
 import type { LinkOwners } from './link-owners.ts'
 import type { LinkMember } from './member.ts'
 import type { Members } from './members.ts'
+import { declines } from './planned-moves.ts'
 import type { LinkState, Reception } from './reception.ts'
-import { declines, mayStandIn } from './settle.ts'
+import { mayStandIn } from './settle.ts'
 import { type HoldEvent, standingOf } from './standing.ts'
 import { GRACE_MS, LONG_AGO, SILENT_AFTER_INTERVALS } from './timing.ts'
 import { mayHideHolds } from './unknown-holds.ts'
@@ -78,14 +79,11 @@ export class Ownership {
   take(contest: Contest, takeover: Takeover, now: number): void {
     const { cause, previous, waitedFor } = takeover
     const { address } = contest.entry
-    const { index: link, holds, reception, announcements } = this.#link
+    const { index: link, reception, announcements } = this.#link
     const { standIns } = this.#common
-    // Without a previous owner, this takeover may end our own stand-in. The address then comes from the absent node.
-    const from = previous?.node ?? holds.get(address)?.standsInFor
-    const lastSignAt = previous?.lostSince ?? standIns.answeredAt(link, address)
-    const silentMs = cause === 'HolderLost' && lastSignAt !== undefined ? now - lastSignAt : undefined
+    const { from, silentMs } = this.#describeLastOwner(address, takeover, now)
 
-    standIns.release(link, address)
+    standIns.release(link, address) // This forgets the absent node, so its description comes first.
     const standsIn = previous !== undefined && mayStandIn(contest, previous)
     if (standsIn) standIns.begin(link, address, previous, now)
 
@@ -94,14 +92,26 @@ export class Ownership {
     this.#write(address, this.#classifyTakeover(address, previous, needsCheck, now), flags)
     if (reception.traffic.lacksFrames(now)) announcements.noteTakenWithoutFrames()
     this.#common.emit({ do: 'take', link, address, why: standsIn ? 'StandsIn' : cause, from, silentMs, waitedFor, needsCheck })
-    this.#common.markDirty(address)
+    this.#common.reportOwners(address)
+  }
+
+  /** Returns the node from which the address comes, and how long a lost one was silent. If we end our own stand-in, that is the absent node. */
+  #describeLastOwner(
+    address: Ip,
+    { cause, previous }: Takeover,
+    now: number,
+  ): { from: NodeId | undefined; silentMs: number | undefined } {
+    const from = previous?.node ?? this.#link.holds.get(address)?.standsInFor
+    const lastSignAt = previous?.lostSince ?? this.#common.standIns.answeredAt(this.#link.index, address)
+    return { from, silentMs: cause === 'HolderLost' && lastSignAt !== undefined ? now - lastSignAt : undefined }
   }
 
   #needsRivalCheck(address: Ip, { cause, previous, mayHaveMissedOwner }: Takeover, silentMs: number, now: number): boolean {
     if (now - this.#checkInterruptedAt < SKIP_CHECKS_MS) return false
-    // An owner whose kernel answers may be alive behind a filter that drops its heartbeats. So may one whose grace has simply run out.
-    const hasOutlastedGrace = previous !== undefined && silentMs >= GRACE_MS && !previous.kernel.wasProbedInVain
-    if (cause === 'StandsIn' || hasOutlastedGrace) return true
+    // The owner's kernel answers, so its speaker may be alive behind a filter that drops heartbeats.
+    if (cause === 'StandsIn') return true
+    // So may an owner that is lost only because its grace has run out, unless our probes have found its kernel dead.
+    if (previous !== undefined && silentMs >= GRACE_MS && !previous.kernel.wasProbedInVain) return true
     return this.#common.options.needsCheck?.(this.#link.index, address, mayHaveMissedOwner) === true
   }
 
@@ -125,18 +135,19 @@ export class Ownership {
   #findEvent(address: Ip, { term, standsInFor }: HoldState, now: number): HoldEvent | undefined {
     const whyWithheld = this.#whyWithheld(address)
     if (whyWithheld === 'OtherSpeakerAnswers') return 'RivalAnswers'
-    if (whyWithheld !== undefined) return undefined // A check is running, and its result decides.
+    if (whyWithheld !== undefined) return undefined // We do not answer yet, so no client can use us.
     if (standsInFor !== undefined) return undefined // A stand-in must lose against the returning speaker.
     if (this.#link.holds.isUnsent(address)) return undefined // The other speakers must hear the present term first.
-    if (standingOf(term) === 'Confirmed') return this.#hasMovedWhileAway(address, now) ? 'LinkAway' : undefined
+    if (standingOf(term) === 'Confirmed') return this.#isOnlyOwnerWhileAway(address, now) ? 'LinkAway' : undefined
     return this.#wouldKnowBetterOwner(now) ? 'LinkConfirmed' : undefined
   }
 
   /**
    * Take two nodes that are cut off together, and move an address between them. The new owner needs a high term until the old one has
-   * stopped. If it kept that term, it would win when the cut ends, against the owner that the clients have used meanwhile.
+   * stopped. If it kept that term, it would win when the cut ends, against the owner that the clients have used meanwhile. The state is that of
+   * the last tick, because a pause of this process looks like `Away` until the next one.
    */
-  #hasMovedWhileAway(address: Ip, now: number): boolean {
+  #isOnlyOwnerWhileAway(address: Ip, now: number): boolean {
     const { lastState, linkOwners } = this.#link
     return lastState?.reach === 'Away' && ![...linkOwners.of(address)].some((member) => member.lives(now))
   }
@@ -164,7 +175,7 @@ export class Ownership {
     holds.stop(address, now + SILENT_AFTER_INTERVALS * intervalMs)
     this.#common.standIns.release(link, address)
     this.#common.emit({ do: 'stop', link, address, why, to })
-    this.#common.markDirty(address)
+    this.#common.reportOwners(address)
   }
 
   /** Applies an event and new flags to our hold of the address. Only the events of a takeover create one. */

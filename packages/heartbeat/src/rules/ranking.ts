@@ -1,18 +1,14 @@
 /**
  * Orders the candidates for one address on one link. Each gets a tier, which adds up penalties from the Kubernetes objects, its health and
- * its link. The lowest tier wins, and the order of `entry.candidates` decides within a tier.
+ * its network. The lowest tier wins, and the order of `entry.candidates` decides within a tier. A penalty never removes a candidate, because
+ * a poor owner is better than none.
  *
- * Terminating pods count only with the policy `Local`, if another candidate has a ready pod. All speakers must rank alike, so they also
- * count only while each speaker with heartbeats has `KNOWS_TERMINATING` in its gossip metadata.
- *
- * Among the NICs of one node, the one with the route to the address comes first, then one in its subnet, then one with any address.
- *
- * settle.ts compares the tiers, and waits.ts turns them into delays. `me` is this speaker, and `link.heardOf(node)` returns the node's
- * living interfaces on this link, each with its last heartbeat (`beat`).
+ * All speakers must rank alike, also those of earlier releases. So a new penalty needs a flag in gossip's metadata (CONTRIBUTING.md).
  */
 import { familyOf } from '@clarion/inet'
 import type { NodeId } from '../wire/heartbeat.ts'
 import type { AddressCandidates, Contest, Speaker } from './contest.ts'
+import type { HoldState } from './holds.ts'
 import type { LinkMember } from './member.ts'
 
 /**
@@ -39,19 +35,16 @@ export function mayStay({ me, entry, options }: Contest, node: NodeId): boolean 
   return options.staysOnCordon === true && entry.candidates.includes(node)
 }
 
-/** Whether the Kubernetes objects give the node no penalty: it is in `entry.wanted`, or it has the address and `mayStay`. */
+/** Whether the Kubernetes objects give the node no penalty. That is so for `entry.wanted`, and for a present owner that `mayStay`. */
 export function isWanted(contest: Contest, node: NodeId): boolean {
   const { me, entry, link } = contest
   if (entry.wanted.includes(node)) return true
   if (!mayStay(contest, node)) return false
-  const linkOwners = [
-    { node: me.node, holds: link.holds },
-    ...[...link.linkOwnersOf(entry.address)].filter(({ verdict }) => verdict !== 'Lost'),
-  ]
-  return linkOwners.some((linkOwner) => {
-    const hold = linkOwner.holds.get(entry.address)
-    return hold !== undefined && !hold.declined && (hold.standsInFor ?? linkOwner.node) === node
-  })
+  const getsTraffic = (owner: NodeId, hold: HoldState | undefined): boolean =>
+    hold !== undefined && !hold.declined && (hold.standsInFor ?? owner) === node
+  if (getsTraffic(me.node, link.holds.get(entry.address))) return true
+  const others = [...link.linkOwnersOf(entry.address)].filter(({ verdict }) => verdict !== 'Lost')
+  return others.some((other) => getsTraffic(other.node, other.holds.get(entry.address)))
 }
 
 // The penalties that add up to a tier. A node without a health port may still forward, so SICK weighs less than the states that
@@ -64,12 +57,13 @@ const ISOLATED = 16
 const LACKS_IPV6 = 32
 const NO_CANDIDATE = 64
 
-/** Returns the sum of the speaker's penalties; lower is better. A penalty only makes a candidate rank later, and never removes it. */
-export const tierOf = (contest: Contest, speaker: Speaker): number =>
-  Math.min(
-    NO_CANDIDATE,
-    objectPenaltyOf(contest, speaker.node) + (speaker.sick ? SICK : 0) + networkPenaltyOf(contest.entry, speaker),
-  )
+/** Returns the sum of the speaker's penalties. All nodes that are no candidates have the same tier, so that none takes from another. */
+export function tierOf(contest: Contest, speaker: Speaker): number {
+  const sum = objectPenaltyOf(contest, speaker.node) + (speaker.sick ? SICK : 0) + networkPenaltyOf(contest.entry, speaker)
+  return Math.min(NO_CANDIDATE, sum)
+}
+
+export const tierIfWell = (contest: Contest, speaker: Speaker): number => tierOf(contest, { ...speaker, sick: false })
 
 /** Returns the penalty that the Kubernetes objects give the node. */
 export function objectPenaltyOf(contest: Contest, node: NodeId): number {
@@ -84,23 +78,20 @@ export function objectPenaltyOf(contest: Contest, node: NodeId): number {
 export const networkPenaltyOf = ({ address }: AddressCandidates, { isolated, lacksIpv6 }: Speaker): number =>
   (isolated ? ISOLATED : 0) + (lacksIpv6 === true && familyOf(address) === 'ipv6' ? LACKS_IPV6 : 0)
 
-/** Returns how long this link lets better candidates go first: one heartbeat interval for each better one that is alive here. */
-export function betterCandidatesMs(contest: Contest, candidates: readonly NodeId[] = contest.entry.candidates): number {
+/** Returns the serving interfaces of these candidates that are heard here and rank before this link. They may be other NICs of this node. */
+export function listBetterLinks(contest: Contest, candidates = contest.entry.candidates): readonly LinkMember[] {
   const { me, link } = contest
   const myTier = tierOf(contest, me)
-  let ms = 0
-  let isAfterMe = false
-  for (const node of candidates) {
-    // No later candidate can beat the best tier.
-    if (isAfterMe && myTier === 0) break
-    for (const { beat, linkIndex, intervalMs } of link.heardOf(node)) {
+  const myPosition = candidates.includes(me.node) ? candidates.indexOf(me.node) : candidates.length
+  // No later candidate can beat the best tier, and there may be a thousand.
+  const considered = myTier === 0 ? candidates.slice(0, myPosition + 1) : candidates
+  return considered.flatMap((node, position) =>
+    link.heardOf(node).filter(({ beat, linkIndex }) => {
       const tier = tierOf(contest, beat)
-      const isEarlier = node === me.node ? isBetterLink(contest, linkIndex) : !isAfterMe
-      if (isServing(beat) && (tier < myTier || (tier === myTier && isEarlier))) ms += intervalMs
-    }
-    if (node === me.node) isAfterMe = true
-  }
-  return ms
+      const winsTie = node === me.node ? isBetterLink(contest, linkIndex) : position < myPosition
+      return isServing(beat) && (tier < myTier || (tier === myTier && winsTie))
+    }),
+  )
 }
 
 /** Whether another link of this node should answer in place of this one, if both are on one LAN. */

@@ -8,7 +8,8 @@
  *         │ works for 1.5 s   ▼  │                 │        Recovering: the link works, but we may not have heard yet
  *         └──────────────── Recovering ◄───────────┘        who took them.
  *
- * The state is computed at each query, because a frame between two ticks can end a cut.
+ * The state is computed at each query, so that a frame ends `CutOff` at once. `Away` ends only with a tick, or a new carrier. A pause of
+ * this process of 2 s also leads to `Away`, because no tick has seen the link work, and then to `Recovering`.
  */
 import type { FailoverLink } from './common.ts'
 import type { OwnSide } from './evidence.ts'
@@ -78,7 +79,8 @@ export class Reach {
 
   tick(now: number): void {
     const { facts, intervalMs } = this.#link
-    // Without a gateway, only the NIC's receive counter shows frames, and it is read with this delay (link-checks.ts).
+    // Without a gateway, only the NIC's receive counter shows frames, and it is read with this delay (link-checks.ts). A link that merely
+    // awaits its next reading does not count as working, but it need not recover from a cut either.
     const lagMs = facts.hasGateway ? 0 : PROBE_GATEWAY_EVERY_INTERVALS * unhurried(intervalMs)
     if (this.isCutOff(now - lagMs)) this.cutOffAt = now
     if (!this.isCutOff(now)) this.#workedAt = now

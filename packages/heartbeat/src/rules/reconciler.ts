@@ -29,7 +29,7 @@ import { whenDue } from './waits.ts'
 
 interface ReconciledLink {
   readonly index: number
-  /** The time of the event or tick that is being handled. */
+  /** The time of the last frame or tick. */
   readonly now: number
   /** The link has a carrier, and this speaker is ready and not leaving. */
   readonly isServing: boolean
@@ -45,8 +45,8 @@ interface ReconciledLink {
   contestOf(entry: AddressCandidates): Contest
 }
 
-/** `JustBack` is a link that is not open, at the moment when its carrier returns or this speaker becomes ready. */
-type Phase = 'Open' | 'NotOpen' | 'JustBack'
+/** Why an address is decided. Only `OpenTick` may take it by heartbeats. `Return` is that of the carrier, or of this speaker's readiness. */
+type Occasion = 'OpenTick' | 'Return' | 'Other'
 
 export class Reconciler {
   readonly agenda: Agenda
@@ -59,17 +59,20 @@ export class Reconciler {
     this.agenda = new Agenda(common.table)
   }
 
-  /** Queues the address, or decides it at once if that needs no open link. Otherwise two nodes could answer the next request. */
-  markDirty(address: Ip, phase: Phase = 'NotOpen'): void {
+  /**
+   * Has the address decided again. A takeover by heartbeats waits in the queue. Everything else happens before this call returns, because an
+   * owner that stopped only in the next tick could answer one more request beside its successor.
+   */
+  markDirty(address: Ip, occasion: Occasion = 'Other'): void {
     const { table, byGossip, electsByHeartbeat } = this.#common
     const isTakenByHeartbeats = electsByHeartbeat && table.has(address) && !byGossip.has(address)
     if (isTakenByHeartbeats && !this.#link.holds.has(address)) this.agenda.enqueue(address)
-    else this.#reconcile(address, phase)
+    else this.#reconcile(address, occasion)
   }
 
   tick(isOpen: boolean, elapsedMs: number): void {
-    if (isOpen) for (const address of this.agenda.takeDue(this.#link.now)) this.#reconcile(address, 'Open')
-    for (const address of this.agenda.takeResync(elapsedMs)) this.#reconcile(address, isOpen ? 'Open' : 'NotOpen')
+    if (isOpen) for (const address of this.agenda.takeDue(this.#link.now)) this.#reconcile(address, 'OpenTick')
+    for (const address of this.agenda.takeResync(elapsedMs)) this.#reconcile(address, isOpen ? 'OpenTick' : 'Other')
   }
 
   /** Stops answering for the address at once, and queues it in case it is vacant now. */
@@ -84,14 +87,14 @@ export class Reconciler {
     newAddresses.delete(address)
   }
 
-  #reconcile(address: Ip, phase: Phase): void {
+  #reconcile(address: Ip, occasion: Occasion): void {
     const { table, byGossip, electsByHeartbeat } = this.#common
     const { index, members, holds } = this.#link
     const entry = table.get(address)
     // A pool can contain the address of a node by mistake, and announcing it would cut that node off.
     if (entry?.links.has(index) !== true || members.isNodeAddress(address)) this.#withdraw(address)
-    else if (byGossip.has(address) || !electsByHeartbeat) this.#followGossip(entry, phase)
-    else if (phase === 'Open' || holds.has(address)) this.#followHeartbeats(this.#link.contestOf(entry))
+    else if (byGossip.has(address) || !electsByHeartbeat) this.#followGossip(entry, occasion)
+    else if (occasion === 'OpenTick' || holds.has(address)) this.#followHeartbeats(this.#link.contestOf(entry))
   }
 
   #withdraw(address: Ip): void {
@@ -101,7 +104,7 @@ export class Reconciler {
     if (!this.#common.table.has(address)) this.agenda.dequeue(address)
   }
 
-  #followGossip(entry: AddressCandidates, phase: Phase): void {
+  #followGossip(entry: AddressCandidates, occasion: Occasion): void {
     const { address } = entry
     const { holds, isServing, announcements, now } = this.#link
     const here = { isHeld: holds.has(address), isServing, announcedByOtherAt: announcements.announcedByOtherAt(address) }
@@ -110,7 +113,7 @@ export class Reconciler {
     if (step === 'stop') this.stop(address, 'FirstByGossip', this.#common.byGossip.get(address)?.owner)
     if (step !== 'take') return
     // While we were away, gossip may have given the address to a node that still answers.
-    const mayHaveMissedOwner = phase === 'JustBack'
+    const mayHaveMissedOwner = occasion === 'Return'
     this.#take(this.#link.contestOf(entry), {
       cause: 'FirstByGossip',
       previous: undefined,

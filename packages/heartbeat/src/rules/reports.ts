@@ -59,7 +59,7 @@ export class Reporter {
     }
     // Overdue members take turns too, or no witness would ever relay the holds of the last ones.
     if (overdue.length > MAX_REPORTS) return this.#takeInTurn(overdue, MAX_REPORTS)
-    // The report on a kernel would come before the one that its speaker is back on time, and so hide it.
+    // Receivers read only the first report on a member. So if its speaker is back on time, the report on its kernel must not come first.
     const urgent = [...overdue, ...kernelAnswers.filter(({ node }) => !onTime.some((report) => report.node === node))]
     if (urgent.length >= MAX_REPORTS) return urgent.slice(0, MAX_REPORTS)
     return [...urgent, ...this.#takeInTurn(onTime, MAX_REPORTS - urgent.length)]

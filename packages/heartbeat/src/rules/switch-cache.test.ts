@@ -3,7 +3,7 @@ import { expect, test } from '@jest/globals'
 import type { Heartbeat } from '../wire/index.ts'
 import type { Common } from './common.ts'
 import type { HeartbeatEffect } from './effects.ts'
-import { Probes } from './lan/probes.ts'
+import { ArpBudget } from './lan/arp-budget.ts'
 import { Members } from './members.ts'
 import { SwitchCache } from './switch-cache.ts'
 
@@ -22,7 +22,7 @@ function begin(address = '192.0.2.11') {
     sent.push(`${effect.test} ${effect.mac}`)
     if (lan.answers(effect.test, effect.mac)) cache.hear(effect.test, effect.mac, now)
   }
-  const cache = new SwitchCache({ self: { node: 'a' }, probes: new Probes(), emit } as Common, link)
+  const cache = new SwitchCache({ self: { node: 'a' }, budget: new ArpBudget(), emit } as Common, link)
   const reports = [{ node: 'a', linkIndex: 1, arrives: true }]
   const pass = (ms: number) => {
     for (const end = now + ms; now < end; now += 100) {

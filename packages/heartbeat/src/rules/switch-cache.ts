@@ -3,7 +3,7 @@
  * do harm elsewhere: probes from 0.0.0.0, which a node that is checking its own address takes for a conflict (RFC 5227 §2.1.1), and router
  * solicitations, which some routers answer to all hosts.
  *
- * Each round sends a greeting, and then a test request to a member, which is another speaker on the link:
+ * Each round sends a greeting, and then a test request to a member, which is another speaker's interface on the link:
  *
  *     frame        what it is                                                 what it shows
  *     greeting     a request for the gateway, sent to the speakers' group     to its receivers, that no leaf keeps requests back
@@ -12,7 +12,8 @@
  *
  *     Decoys ──three in a row are answered──► Anonymous ──one is answered──► Done
  *
- * No phase is left again. switch-tests.ts of @clarion/l2 sends the frames, and the results come back through `hear`.
+ * An answered decoy is followed at once by a further request to the same member, without a new round. No phase is left again.
+ * switch-tests.ts of @clarion/l2 sends the frames, and the results come back through `hear`.
  */
 import { familyOf, type Ip, type Mac } from '@clarion/inet'
 import type { Common, FailoverLink } from './common.ts'
@@ -33,12 +34,12 @@ type Phase =
 
 /** A single answer may be the node's own, to a request that our kernel sent at the same moment. */
 const DECOYS_FOR_PROOF = 3
-/** Few requests are sent, because a switch floods each decoy, and a filter may log each anonymous one. */
+/** A switch floods each decoy, and a filter may log each anonymous request. So only `#suspectsCache` allows more than this many. */
 const MAX_SENT = { Decoys: 3, Anonymous: 5 } as const
 /** The frames of a round are this far apart, so that no answer is taken for that of the next test. */
 const BETWEEN_FRAMES_MS = 200
 
-/** The pause between rounds begins at the first time when a member appears, and grows by BACKOFF with each round, up to the second. */
+/** When a member appears, the pause between rounds is FIRST_PAUSE_MS. Each round multiplies it by BACKOFF, up to LONGEST_PAUSE_MS. */
 const FIRST_PAUSE_MS = 500
 const LONGEST_PAUSE_MS = 60_000
 const BACKOFF = 4
@@ -112,7 +113,7 @@ export class SwitchCache {
     const isRequestDue = this.#next !== undefined && now >= this.#next.at
     const isRoundDue = now >= this.#round.beganAt + this.#stretch(this.#round.pauseMs)
     if (!isRequestDue && !isRoundDue) return
-    if (members.size === 0 || !isIpv4(facts.address) || !this.#common.probes.take('test', index, now)) return
+    if (members.size === 0 || !isIpv4(facts.address) || !this.#common.budget.take('test', index, now)) return
     if (isRequestDue) this.#sendRequest(now)
     else this.#beginRound(now)
   }
@@ -129,21 +130,27 @@ export class SwitchCache {
     const again = this.#next?.again
     this.#next = undefined
     if (phase.is === 'Done') return
-    if (phase.is === 'Decoys' && again === undefined) phase.answeredInRow = 0
+    if (phase.is === 'Decoys' && again === undefined) phase.answeredInRow = 0 // The last decoy had no answer.
 
-    // A leaf answers only for nodes behind other leaves, and those are the ones whose greetings it keeps back.
     const living = this.#listOthers().filter((member) => !member.isOverdue(now))
+    // A leaf answers only for nodes behind other leaves, and those are the ones whose greetings it keeps back.
     const suspects = living.filter((member) => (again === undefined ? !this.#hasGreeted(member, now) : member === again))
-    // Decoys go on while a cache is suspected. Without a gateway nobody greets, so a missing greeting then means nothing.
-    const suspectsCache =
-      phase.is === 'Decoys' && suspects.length > 0 && (again !== undefined || this.#link.facts.hasGateway === true)
-    if (phase.sent >= MAX_SENT[phase.is] && !suspectsCache) return
+    const isNeeded = phase.sent < MAX_SENT[phase.is] || (phase.is === 'Decoys' && this.#suspectsCache(suspects, again))
+    if (!isNeeded) return
 
     phase.sent++
     const target = this.#takeTarget(suspects.length > 0 ? suspects : living, living)
     if (target?.kernel.address === undefined) return
     const test = phase.is === 'Decoys' ? 'decoy' : 'anonymous'
     this.#common.emit({ do: 'test-switch', test, link: this.#link.index, ip: target.kernel.address, mac: target.mac })
+  }
+
+  /**
+   * While a cache is suspected, each round has a decoy. For a member that never greets, that is one a minute for good, because the leaf may
+   * learn its address at any time. Without a gateway nobody greets, so a missing greeting then means nothing.
+   */
+  #suspectsCache(suspects: readonly LinkMember[], again: LinkMember | undefined): boolean {
+    return suspects.length > 0 && (again !== undefined || this.#link.facts.hasGateway === true)
   }
 
   /** Returns the next of the targets in turn. Each speaker begins with another one, so that no port has to answer many tests. */

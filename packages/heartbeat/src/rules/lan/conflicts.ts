@@ -1,20 +1,16 @@
 /**
- * Detects IP conflicts: other machines that answer for an address of this cluster, such as a printer, a host with a static address, or a
- * node that has it on an interface. A new address is probed before it is announced, and most others afterwards. But while this speaker or
- * a gossip member sends no heartbeats, any answer could be a speaker's. Then only the gateway's address is probed first, or gets a new
- * conflict. The pool's annotation clarion.dev/conflict decides what follows. Without it we only warn, except that we yield the address of
- * the node's own gateway, because the whole LAN depends on that.
+ * Detects IP conflicts: other machines that answer for an address of ours, such as a printer, or a node that has it on an interface. The
+ * pool's annotation clarion.dev/conflict decides what follows: to warn, to defend the address, or to yield, which is to withhold our answers
+ * for as long as the machine answers. The default is to warn, but to yield the address of our own gateway, on which the whole LAN depends.
  *
- *     taken ── first time ──▶ probed, 200 ms ──▶ announced ── 5 s ──▶ probed again by unicast, while another machine answers
- *       └───── had before ──▶ announced ── 5 s ──▶ probed
+ *     the address that we take                           is probed
+ *     is that of our gateway                             before we answer, and then every 5 s
+ *     is new, or its last owner has yielded it           before we answer
+ *     has been answered for by a speaker before          5 s after we have begun to answer
+ *     turns out to have a conflict                       every 5 s, until the machine has missed two probes
  *
- * Probes come from the node's own address if it has one in the subnet. The probe that confirms an answer may come from 0.0.0.0, because it
- * is unicast, and goes to a machine that has just shown that its own duplicate check is over. Heartbeats name the addresses that we yield,
- * so that a successor checks them before it announces.
- *
- * To yield is to keep holding (owning) an address without answering for it. That is stored as a "withholding" (withholdings.ts), which expires
- * unless a probe renews it. All probes and withholdings that this file creates have the scope `all`, which means all links. A rival is a
- * speaker that answers beside us (rivals.ts).
+ * Beside a speaker without heartbeats (`knowsSpeakers` is false), any answer could be that speaker's. Only the first row then finds conflicts.
+ * All probes and withholdings of this file have the scope `all`, which means all links.
  */
 import type { Ip, Mac } from '@clarion/inet'
 import { WITHHOLDING_SLACK_MS } from '../timing.ts'
@@ -24,33 +20,18 @@ import type { LanDeps } from './deps.ts'
 import type { ConflictPolicy, Machine, ProbeAnswers } from './facts.ts'
 import type { Probe } from './probes.ts'
 
-/**
- * An address that was announced without a probe is probed this long after the takeover, to find other machines that answer for it. By then
- * the last owner has stopped answering.
- */
-const CHECK_TAKEN_AFTER_MS = 5_000
-/** An address is checked this long after another machine has claimed it: in a planned move that is the next owner. */
-const CHECK_LAN_CLAIM_AFTER_MS = 1_000
-/** A conflict is checked this often. It ends with the second probe without an answer. */
-const CHECK_CONFLICT_EVERY_MS = 5_000
-
-/**
- * How long each kind of check waits before its probe is sent:
- * - new: the check comes before the first announcement.
- * - taken: the address was announced without a check.
- * - claimed: another machine has used the address, or a result must soon be confirmed.
- * - conflict: a known conflict is checked again.
- */
+/** How long each kind of check waits before its probe is sent. */
 const WAITS_MS = {
-  new: 0,
-  taken: CHECK_TAKEN_AFTER_MS,
-  claimed: CHECK_LAN_CLAIM_AFTER_MS,
-  conflict: CHECK_CONFLICT_EVERY_MS,
+  new: 0, // We withhold our answers meanwhile.
+  taken: 5_000, // By then the last owner has stopped answering.
+  claimed: 1_000, // Another machine has used the address. In a planned move that is the next owner, and we have stopped by then.
+  conflict: 5_000,
 } as const
 type Check = keyof typeof WAITS_MS
 const CHECKS: readonly Check[] = ['new', 'taken', 'claimed', 'conflict']
 /** A backlog of probes may take this many times as long as at its own pace, because other probes share the budget. */
 const BACKLOG_SLOWDOWN = 4
+const BROADCAST = 'all'
 
 interface Conflict extends Machine {
   readonly policy: ConflictPolicy
@@ -109,18 +90,19 @@ export class ConflictCheck {
   }
 
   /**
-   * Returns `Probe.ofHosts`: the addresses of the probe that another machine may have, each with the destination for its request. That
-   * includes every address that is being checked for rivals, because nobody may have announced it yet. While this node answers for an
-   * address, a search for rivals is always a broadcast, so that it reaches them too.
+   * Returns `Probe.ofHosts`: the addresses that another machine may have. They must be requested as a client would, at that machine's MAC or
+   * by broadcast. The probe's other addresses get the usual form, from which such a machine could conclude that it has a conflict itself.
    */
   chooseDestinations({ scope, addresses }: Probe, now: number): NonNullable<Probe['ofHosts']> {
     const { withholdings, links } = this.#deps
-    const ofHosts = new Map<Ip, Mac | 'all'>()
+    const ofHosts = new Map<Ip, Mac | typeof BROADCAST>()
     for (const address of addresses) {
-      const isForHost = scope === 'all' || withholdings.in('all').has(address)
+      const looksForHost = scope === 'all' || withholdings.in('all').has(address)
+      // A search for other speakers must reach them too, so it is a broadcast even if we know the machine.
       const isUnannounced = withholdings.in(scope).get(address)?.why === 'BeingChecked'
-      if (isForHost) ofHosts.set(address, this.#findHost(address, now) ?? 'all')
-      else if (isUnannounced || this.#conflicts.has(address) || links.isGateway(address)) ofHosts.set(address, 'all')
+      const mayHaveHost = isUnannounced || this.#conflicts.has(address) || links.isGateway(address)
+      if (looksForHost) ofHosts.set(address, this.#findHost(address, now) ?? BROADCAST)
+      else if (mayHaveHost) ofHosts.set(address, BROADCAST)
     }
     return ofHosts
   }
@@ -161,10 +143,20 @@ export class ConflictCheck {
       const others = answerers
         .identifyAll(address, answers, now)
         .filter((answerer) => links.includes(answerer.link) && !wasCounted(answerer))
-      const machine = this.#chooseMachine(others, address, now)
-      if (machine === undefined) this.#noteFree(address, now)
-      else this.#noteConflict(address, machine, now)
+      this.#evaluate(address, this.#listSuspects(others, address), now)
     }
+  }
+
+  /** The first suspect that is no ARP proxy is the conflict. A router with proxy ARP really has the gateway's address, though. */
+  #evaluate(address: Ip, suspects: readonly Answerer[], now: number): void {
+    for (const suspect of suspects) {
+      const mayBeProxy = suspect.kind !== 'Node' && !this.#yieldsToGateway(address)
+      if (mayBeProxy) this.#countAnswer(suspect, address, now)
+      if (mayBeProxy && this.#deps.answerers.proxies.has(suspect.mac, now)) continue
+      this.#noteConflict(address, suspect, now)
+      return
+    }
+    this.#noteFree(address, now)
   }
 
   #policyOf = (address: Ip): ConflictPolicy =>
@@ -185,28 +177,25 @@ export class ConflictCheck {
   }
 
   /**
-   * Picks the answering machine that counts as the conflict. A node of this cluster counts only if no other machine answers. Several may
-   * answer each probe in any order, so the one that we already know is preferred.
+   * Returns the answerers that can be a conflict. Machines outside the cluster come before nodes. Several may answer each probe in any order,
+   * so among equals the one that we already know comes first.
    */
-  #chooseMachine(others: readonly Answerer[], address: Ip, now: number): Answerer | undefined {
+  #listSuspects(others: readonly Answerer[], address: Ip): readonly Answerer[] {
     const known = this.#conflicts.get(address)?.mac
     const rankOf = ({ mac, node }: Answerer): number => (node === undefined ? 0 : 2) + (mac === known ? 0 : 1)
     const ordered = others.toSorted((a, b) => rankOf(a) - rankOf(b))
-    if (this.#yieldsToGateway(address)) return ordered.find(({ node, kind }) => node === undefined || kind === 'Node')
-    if (!this.#deps.knowsSpeakers()) return undefined // Any answer could be that of a speaker without heartbeats.
-    return ordered.filter(canConflict).find((machine) => machine.kind === 'Node' || !this.#provesProxy(machine, address, now))
+    if (this.#yieldsToGateway(address)) return ordered.filter(({ node, kind }) => node === undefined || kind === 'Node')
+    return this.#deps.knowsSpeakers() ? ordered.filter(canConflict) : []
   }
 
-  /** Counts the machine's answer, and returns whether it is an ARP proxy. If this answer has proven that, its earlier conflicts end. */
-  #provesProxy({ mac, link }: Answerer, address: Ip, now: number): boolean {
+  /** Counts the machine's answer. If that proves it to be an ARP proxy, its earlier conflicts end. */
+  #countAnswer({ mac, link }: Answerer, address: Ip, now: number): void {
     const { table, answerers, emit } = this.#deps
     const addresses = answerers.proxies.noteAnswer(mac, table.get(address)?.service ?? '', address, now)
-    if (addresses !== undefined) {
-      emit({ do: 'report-proxy', mac, link, addresses })
-      for (const [known, conflict] of this.#conflicts)
-        if (conflict.mac === mac && !this.#yieldsToGateway(known)) this.#end(known, now)
-    }
-    return answerers.proxies.has(mac, now)
+    if (addresses === undefined) return
+    emit({ do: 'report-proxy', mac, link, addresses })
+    for (const [known, conflict] of this.#conflicts)
+      if (conflict.mac === mac && !this.#yieldsToGateway(known)) this.#end(known, now)
   }
 
   /**

@@ -9,8 +9,8 @@ import type { Ip, Mac } from '@clarion/inet'
 import type { Heartbeat, LeftAddress } from '../../wire/heartbeat.ts'
 import { MAX_IN_PART } from '../../wire/parts.ts'
 import { SILENT_AFTER_INTERVALS } from '../timing.ts'
+import type { Scope } from './arp-budget.ts'
 import { InTurn } from './in-turn.ts'
-import type { Scope } from './probes.ts'
 import type { Withholdings } from './withholdings.ts'
 
 /**

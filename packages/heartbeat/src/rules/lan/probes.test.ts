@@ -19,7 +19,7 @@ function play(wanted: readonly (readonly [Purpose, number])[], kernelEveryMs: nu
       ['kernel', kernelEveryMs],
       ['gateway', gatewayEveryMs],
     ] as const) {
-      if (everyMs === Infinity || now < next[kind] || !probes.take(kind, LINK, now)) continue
+      if (everyMs === Infinity || now < next[kind] || !probes.budget.take(kind, LINK, now)) continue
       sent.push({ at: now, kind })
       next[kind] = now + everyMs
     }
@@ -67,8 +67,8 @@ test.each([
   [5, 11, true],
 ])('after %i probes of a kernel and %i announcements, a follow-up has room at once: %s', (kernels, announcements, hasRoom) => {
   const probes = new Probes()
-  probes.take('kernel', LINK + 1, 0)
-  for (let n = 0; n < kernels; n++) probes.take('kernel', LINK, 0)
-  for (let n = 0; n < announcements; n++) probes.countAnnouncement(LINK, 0)
-  expect(probes.roomAt('follow-up', LINK) <= 0).toBe(hasRoom)
+  probes.budget.take('kernel', LINK + 1, 0)
+  for (let n = 0; n < kernels; n++) probes.budget.take('kernel', LINK, 0)
+  for (let n = 0; n < announcements; n++) probes.budget.count('announcement', LINK, 0)
+  expect(probes.budget.roomAt('follow-up', LINK) <= 0).toBe(hasRoom)
 })

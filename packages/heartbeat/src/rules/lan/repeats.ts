@@ -1,13 +1,8 @@
 /**
- * The only place in this package that decides to announce an address again. The election, rivals, verification and gossip only say that
- * clients may have cached a wrong MAC. While a foreign host is known to have the address, this class announces it again only if its pool
- * has the policy `defend`. The responder's own announcements, such as the periodic ones, do not pass here.
- *
- * For example, a node announces again when a carrier, a member, the gateway or any frame is back, when its MAC changes, when a member that
- * does not hear it has announced its address, and when gossip loses a speaker whose heartbeats do not arrive.
+ * Sends the repeated announcements that other rules ask for, unless they would fight a machine outside the cluster. While such a host is
+ * known to have the address, we announce it again only if its pool has the policy `defend`.
  *
  * To "correct" is to announce against another node of this cluster. To "defend" is to announce against a machine that sends no heartbeats.
- * A member is another interface that sends heartbeats on the link.
  */
 import type { Ip } from '@clarion/inet'
 import type { ConflictPolicy, Emit } from './facts.ts'

@@ -6,14 +6,14 @@
  */
 import type { Ip, Mac } from '@clarion/inet'
 import { LONG_AGO } from '../timing.ts'
-import type { Scope } from './probes.ts'
+import type { Scope } from './arp-budget.ts'
 
 /**
- * Addresses whose silence has begun or ended are reconciled in batches, with this pause between them. Each may cause an announcement, and
+ * Addresses whose withholding has begun or ended are reconciled in batches, with this pause between them. Each may cause an announcement, and
  * heartbeats must go out in between.
  */
 const BETWEEN_CHANGES_MS = 2
-/** Expired silences are searched for at most this often. Thousands may expire at different times, and each search takes a millisecond. */
+/** Expired withholdings are searched for at most this often. Thousands may expire at different times, and each search takes a millisecond. */
 const BETWEEN_SEARCHES_MS = 50
 
 /** One call of `takeChanges` returns at most this many addresses. */
@@ -68,8 +68,8 @@ export class Withholdings {
   }
 
   /**
-   * Extends the withholdings by the length of a pause of this speaker, in which no probe could renew them. Pending withholdings are skipped,
-   * because they were made after the pause.
+   * Extends the withholdings by the length of a pause of this speaker, in which no probe could renew them. Pending ones are skipped,
+   * because as a rule they were made after the pause.
    */
   postpone(ms: number): void {
     for (const withholdings of this.#scopes.values())

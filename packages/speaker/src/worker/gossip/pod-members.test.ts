@@ -28,7 +28,7 @@ test('a replaced speaker counts from its first announcement, or when its pod is 
   expect(alive(pods)).toBe('a c d')
   pods.update(list('a b? c d'))
   expect(alive(pods)).toBe('a c d')
-  expect([pods.heard(['b']), alive(pods)]).toEqual([true, 'a b c d'])
+  expect([pods.markClaimantAlive(['b']), alive(pods)]).toEqual([true, 'a b c d'])
 
   pods.update(list('a b'))
   pods.update(list('a b c?'))
@@ -45,11 +45,11 @@ test('a pod that is not ready any more proves nothing: the cluster may have lost
 test('an announcement that may come from several nodes changes nothing', () => {
   const pods = after('a')
   pods.update(list('a b? c?'))
-  expect([pods.heard(['b', 'c']), pods.heard([]), alive(pods)]).toEqual([false, false, 'a'])
+  expect([pods.markClaimantAlive(['b', 'c']), pods.markClaimantAlive([]), alive(pods)]).toEqual([false, false, 'a'])
 })
 
 test('a better candidate that works all the time was not waited for', () => {
   const pods = after('a d')
   pods.update(list('a b? d'))
-  expect([pods.heard(['d', 'b']), alive(pods)]).toEqual([false, 'a d'])
+  expect([pods.markClaimantAlive(['d', 'b']), alive(pods)]).toEqual([false, 'a d'])
 })

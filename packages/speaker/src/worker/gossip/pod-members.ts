@@ -14,7 +14,7 @@ export interface PodMembers {
    * Called when another machine announces or answers for an address of ours, with the candidates that rank above this node. If none of them
    * is alive and exactly one is starting, the claim must be from that node: it counts as alive from now on, and the result is true.
    */
-  heard(better: readonly string[]): boolean
+  markClaimantAlive(better: readonly string[]): boolean
 }
 
 export function createPodMembers(self: string): PodMembers {
@@ -40,7 +40,7 @@ export function createPodMembers(self: string): PodMembers {
     },
     isAlive: (node) => node === self || isAlive(node),
     isReplaced: () => known?.has(self) === false,
-    heard(better) {
+    markClaimantAlive(better) {
       const [node, ...others] = better.filter((name) => known?.has(name) && starting.has(name))
       if (node === undefined || others.length > 0 || better.some(isAlive)) return false
       return starting.delete(node)

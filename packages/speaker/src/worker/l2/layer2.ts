@@ -9,11 +9,11 @@
  *     answer     answers.ts       decideAnswer says `Answers`, and the responder sends the gratuitous ARP
  *     report     owners.ts        the main thread logs `took over`
  *
- * A link is an interface of this node, and the link owner is the node that is elected for (holds) an address on that LAN. A stand-in answers
- * with the MAC of a node whose speaker is absent. The table, which the main thread sends, lists the candidate nodes of each address.
+ * A link is an interface of this node, and the link owner is the node that is elected for (holds) an address on that LAN. lifecycle.ts has
+ * the phases: `waiting` until the main thread says `serve`, then `joining` gossip, `serving`, `leaving` after SIGTERM, and `closed`.
  */
-import type { Ip, Mac } from '@clarion/inet'
-import { createResponder, type Foreign, type Responder, type ResponderOptions, shareRouterEntries } from '@clarion/l2'
+import type { Ip } from '@clarion/inet'
+import { createResponder, type Responder } from '@clarion/l2'
 import { countingLinks, countsByName, type IgnoredLink, type Link, mapAddresses } from '@clarion/link/rules'
 import type { Clock } from '@clarion/program'
 import type { TransportFactory } from 'memberlist-ts'
@@ -29,6 +29,7 @@ import { Lifecycle } from './lifecycle.ts'
 import { Links } from './links.ts'
 import { Outages } from './outages.ts'
 import { Owners } from './owners.ts'
+import { type Parts, responderHooks } from './responder-hooks.ts'
 import { Signatures } from './signatures.ts'
 import { createTally } from './tally.ts'
 import { REOPEN_MS, REPORT_COUNTERS_EVERY_MS, SLACK_MS } from './timing.ts'
@@ -57,7 +58,6 @@ export class Layer2 implements Announcer<Layer2Message> {
   readonly #election: Election
   readonly #answers: Answers
   readonly #owners: Owners
-  readonly #outages: Outages
   readonly #signatures: Signatures
   readonly #unheard: Unheard
   #hostLinks: ReadonlyMap<number, Link> = new Map()
@@ -66,75 +66,93 @@ export class Layer2 implements Announcer<Layer2Message> {
   /** The number of addresses that the table will have when all its pieces have arrived. */
   #finalTableSize = 0
 
-  /**
-   * The parts refer to each other through callbacks. A part must not call one while it is constructed, because later parts do not exist
-   * yet.
-   */
+  /** Each part gets those above it. What it tells a part below it goes through a callback, which runs only with a later frame or timer. */
   constructor(options: WorkerOptions, deps: Layer2Deps, make = { createGossip, createResponder }) {
     const { node, heartbeats: timing } = options
     const { clock, random, report } = deps
+    const { tally } = this
+    const links = this.#links
     this.#options = options
     this.#deps = deps
-    const heartbeats =
-      timing && new Heartbeats({ deps, timing, clock, report, onDrop: this.tally.drop, onFault: this.#reopenSoon })
+
+    // The sockets
+    const heartbeats = timing && new Heartbeats({ deps, timing, clock, report, onDrop: tally.drop, onFault: this.#reopenSoon })
+    const gossip = options.gossip && make.createGossip(options.gossip, this.#wireGossip())
     this.#heartbeats = heartbeats
-    this.gossip = options.gossip && make.createGossip(options.gossip, this.#wireGossip())
+    this.gossip = gossip
     this.#setMeta([])
-    this.responder = make.createResponder(this.#wireResponder())
-    this.#outages = new Outages(clock, report)
-    this.#speakers = new Speakers(node, this.gossip !== undefined, clock)
-    this.#signatures = new Signatures(clock)
-    const facts = { node, clock, random, report, responder: this.responder, links: this.#links, speakers: this.#speakers }
-    this.#lifecycle = new Lifecycle({
-      ...facts,
-      gossip: this.gossip,
+    const responder = make.createResponder({
+      ...responderHooks(() => parts),
+      open: deps.openPacketSocket,
+      clock,
+      refreshMs: options.refreshMs || undefined,
+      onDrop: tally.drop,
+      onFault: (link, why) => this.#reopenSoon('LinkFault', link, why),
+    })
+
+    // The decisions
+    const outages = new Outages(clock, report)
+    const speakers = new Speakers(node, gossip !== undefined, clock)
+    const signatures = new Signatures(clock)
+    const basics = { node, clock, random, report, responder, links, speakers }
+    const lifecycle: Lifecycle = new Lifecycle({
+      ...basics,
+      gossip,
       sendsHeartbeats: heartbeats !== undefined,
-      onMembers: (cause) => this.#election.applyMembers(cause),
-      onMissed: () => this.#election.correctAllClients(),
+      onMembers: (cause) => election.applyMembers(cause),
+      onMissed: () => election.correctAllClients(),
       onRejoined: (link) => {
-        this.#election.checkHeldOn(link)
-        this.#answers.applyLinks()
+        election.checkHeldOn(link)
+        answers.applyLinks()
       },
     })
-    this.#election = new Election({
-      ...facts,
+    const election: Election = new Election({
+      ...basics,
       heartbeats,
-      lifecycle: this.#lifecycle,
-      signatures: this.#signatures,
+      lifecycle,
+      signatures,
       onStep: (address, cause) => {
-        this.#owners.noteCause(address, cause)
-        this.#outages.noteCause(address, cause)
+        owners.noteCause(address, cause)
+        outages.noteCause(address, cause)
       },
-      onChange: (address, cause) => this.#answers.reconcile(address, cause),
+      onChange: (address, cause) => answers.reconcile(address, cause),
     })
-    const decided = { ...facts, lifecycle: this.#lifecycle, election: this.#election }
-    this.#unheard = new Unheard(decided)
-    this.#owners = new Owners(decided)
-    this.#answers = new Answers({ ...decided, owners: this.#owners })
+
+    // The results
+    this.#unheard = new Unheard({ ...basics, election })
+    const owners = new Owners({ ...basics, election })
+    const answers = new Answers({ ...basics, lifecycle, election, owners })
+
+    const countAddresses = () => Math.max(election.table.size, this.#finalTableSize)
+    const parts: Parts = { ...basics, tally, heartbeats, signatures, outages, lifecycle, election, owners, countAddresses }
+    this.responder = responder
+    this.#speakers = speakers
+    this.#signatures = signatures
+    this.#lifecycle = lifecycle
+    this.#election = election
+    this.#owners = owners
+    this.#answers = answers
     clock.after(0, this.#reportCounters)
   }
 
   // Messages of the main thread
 
   handle(message: Layer2Message): void {
-    if ('secretKey' in message) this.#signatures.secretKey = message.secretKey
-    if ('cluster' in message) this.#signatures.cluster = message.cluster
     switch (message.type) {
       case 'table':
         this.#applyTable(message)
         break
       case 'serve':
-        if (this.#lifecycle.phase !== 'waiting') break
-        this.#heartbeats?.start(message.cluster, message.secretKey, this.#election.listener)
-        void this.#lifecycle.becomeJoining(message.secretKey, () => this.#applyLinks())
-        this.#applyLinks()
+        this.#serve(message)
         break
       case 'key':
+        this.#signatures.secretKey = message.secretKey
         this.gossip?.addKey(message.secretKey, message.aliases, message.revoked)
         this.#heartbeats?.addKey(message.secretKey)
         this.#lifecycle.rejoin.soon()
         break
       case 'cluster':
+        this.#signatures.cluster = message.cluster
         this.#heartbeats?.addCluster(message.cluster)
         break
       case 'peers':
@@ -154,6 +172,17 @@ export class Layer2 implements Announcer<Layer2Message> {
         if (this.#speakers.hasGossip) this.#election.reviewRivals()
         else this.#election.applyMembers({ because: 'PodsChanged' })
     }
+  }
+
+  #serve(message: Extract<Layer2Message, { type: 'serve' }>): void {
+    const { cluster, secretKey } = message
+    this.#signatures.secretKey = secretKey
+    this.#signatures.cluster = cluster
+    if (this.#lifecycle.phase !== 'waiting') return
+    this.#heartbeats?.start(cluster, secretKey, this.#election.listener)
+    // The links are applied at once, so that we listen to heartbeats while we join, and again when gossip's address is known.
+    void this.#lifecycle.becomeJoining(secretKey, () => this.#applyLinks())
+    this.#applyLinks()
   }
 
   #applyTable({ deltas, finalSize = 0, revision }: Extract<Layer2Message, { type: 'table' }>): void {
@@ -211,7 +240,7 @@ export class Layer2 implements Announcer<Layer2Message> {
     if (this.#links.selectToRouter(local)) this.#applyLinks()
   }
 
-  /** Passes the present links to all parts of layer 2, which also opens any missing sockets. */
+  /** Passes the present links to all parts. The sockets are opened before the election runs, because it may send or announce at once. */
   #applyLinks(): void {
     if (this.#lifecycle.phase === 'closed') return
     const links = this.#links
@@ -260,98 +289,6 @@ export class Layer2 implements Announcer<Layer2Message> {
 
   #setMeta(links: readonly Link[]): void {
     this.gossip?.setMeta(encodeMeta({ sendsHeartbeats: this.#heartbeats !== undefined, nics: nicsOf(links) }))
-  }
-
-  // ARP and NDP. The responder knows links by their names, and the rules by their indexes.
-
-  #wireResponder(): ResponderOptions {
-    const { clock, openPacketSocket } = this.#deps
-    const { indexOf } = this.#links
-    const rulesOn = (link: string) => this.#election.rules.on(indexOf(link))
-    return {
-      open: openPacketSocket,
-      clock,
-      refreshMs: this.#options.refreshMs || undefined,
-      beforeAnswer: () => this.#heartbeats?.drain(),
-      delayAnswer: (address, link) => rulesOn(link)?.delayAnswer(address, clock.now()) ?? 0,
-      mayRepeat: (link) => this.#heartbeats === undefined || this.#election.rules.mayRepeat(indexOf(link), clock.now()),
-      // `Plain` is a switch that is known not to answer ARP from a cache of its own.
-      isPlain: (link) => rulesOn(link)?.switchCache.kindAt(clock.now()) === 'Plain',
-      answersDummy: (link, router) => this.#heartbeats?.answersDummy(indexOf(link), router) === true,
-      maxRouterEntries: (link, address) => {
-        const cluster = { addresses: Math.max(this.#election.table.size, this.#finalTableSize), speakers: this.#speakers.count }
-        return shareRouterEntries(cluster, rulesOn(link)?.requested.has(address) === true)
-      },
-      // Gratuitous announcements and probes share one rate limit for each switch port.
-      port: {
-        roomAt: (link, frame) => this.#election.rules.probes.roomAt(frame, indexOf(link)),
-        count: (link, now) => this.#election.rules.probes.countAnnouncement(indexOf(link), now),
-      },
-      onDrop: this.tally.drop,
-      onAnswered: this.#noteAnswered,
-      onAnnounced: (address, link) => {
-        this.tally.announced(address)
-        this.#outages.noteAnnounced(address, link)
-      },
-      onSigned: this.#hearSignature,
-      onStandInRequest: this.#hearStandInRequest,
-      onForeign: this.#hearLanClaim,
-      onFault: (link, why) => this.#reopenSoon('LinkFault', link, why),
-    }
-  }
-
-  #noteAnswered = (address: Ip, name: string, asker: Mac): void => {
-    this.tally.answered(address)
-    const link = this.#links.named(name)?.index
-    if (link === undefined) return
-    const rules = this.#election.rules.on(link)
-    const isClient = this.#speakers.nodeOf(asker) === undefined // Other speakers probe every address after a takeover.
-    if (isClient) {
-      this.#heartbeats?.answered(address, link)
-      rules?.requested.add(address)
-      rules?.noteAnswered(address, this.#deps.clock.now())
-    }
-    this.#owners.noteRequest(link)
-  }
-
-  /** Learns which node a MAC belongs to, from the signature in its probe (signatures.ts). */
-  #hearSignature = (address: Ip, from: Mac, signature: Mac): void => {
-    if (this.#speakers.nodeOf(from) !== undefined) return
-    const node = this.#signatures.findSigner(signature, from, this.#election.table.get(address)?.candidates ?? [])
-    if (node !== undefined) this.#speakers.learnMac(from, node)
-  }
-
-  /**
-   * Handles a request for an address for which this node stands in. Returns true if it comes from a client, and not from a cluster node.
-   */
-  #hearStandInRequest = (address: Ip, name: string, from: Mac): boolean => {
-    const link = this.#links.named(name)?.index
-    if (link === undefined || this.#speakers.nodeOf(from) !== undefined || this.#links.isOurs(from)) return false
-    this.#election.hearStandInRequest(link, address, from)
-    return true
-  }
-
-  /** Handles a frame in which another machine claims an address that this node answers for. */
-  #hearLanClaim = (lanClaim: Foreign): void => {
-    const { address, mac } = lanClaim
-    const { pods, hasGossip } = this.#speakers
-    const election = this.#election
-    const link = this.#links.named(lanClaim.link)?.index
-    if (link === undefined) return
-    this.#heartbeats?.drain() // A heartbeat in the queue may show that the claim comes from the next link owner.
-    if (!lanClaim.isAnswer) election.hearAnnouncement(link, address, mac)
-    // A speaker whose pod terminates expects others to claim its addresses.
-    const isOursToDefend = this.#lifecycle.isServing && !pods.isReplaced() && election.rules.holdsOn(address).includes(link)
-    if (!isOursToDefend) return
-
-    // Without gossip, such a claim can be the first sign of a new speaker. `heard` then marks that speaker's node as alive.
-    const isFromRestartedSpeaker = !hasGossip && pods.heard(election.betterCandidates(address))
-    if (isFromRestartedSpeaker) {
-      election.applyMembers({ because: 'PodsChanged' })
-      return
-    }
-    election.checkLanClaim(link, lanClaim)
-    this.#deps.report({ type: 'foreign', address, mac, link: lanClaim.link })
   }
 
   // Counters
