@@ -1,6 +1,7 @@
 /**
- * Says when to ask a late member, which is another speaker's interface on our link, for a heartbeat at once. On a link that loses frames, three regular
- * heartbeats in a row go missing now and then, and the member would be declared lost. Many requests in that time rule this out.
+ * Says when to ask a late member, which is another speaker's interface on our link, for a heartbeat at once. On a link that loses frames,
+ * three regular heartbeats in a row go missing now and then, and the member would be declared lost. Many requests in that time rule this
+ * out.
  *
  *     0                 115     140     165   …                     1,000 ms
  *     last heartbeat    ask     ask     ask     until it is lost    give up

@@ -86,7 +86,10 @@ export class Hearing {
     return Math.min(lastEndedAt, Math.max(earliest, withEarlierSpells))
   }
 
-  /** When the link is `Open`. A blocked port awaits its first frame. That wait counts from the start of the series, or a flapping carrier would never end it. */
+  /**
+   * When the link is `Open`. A blocked port awaits its first frame. That wait counts from the start of the series, or a flapping carrier
+   * would never end it.
+   */
   get listeningUntil(): number {
     const listenedAt = this.listeningSince + this.listeningMs
     if (!this.mayBeBlocked) return listenedAt
