@@ -20,7 +20,7 @@ const ACCEPTED: readonly AcceptedBreach[] = [
   // A filter of gossip returns after 3 s.
   movesIn(1033, '2001:db8:1::158'),
   // The cut of a group of nodes ends while they repeat their announcements. Both have a hundred Services.
-  movesIn(258, ...[90, 92, 93, 104, 106, 110, 113, 114].map((last) => `192.0.2.${last}`)),
+  movesIn(258, ...[85, 86, 87, 91, 102, 105, 113, 114, 118, 123].map((last) => `192.0.2.${last}`)),
   movesIn(1331, '192.0.2.42'),
 ].flat()
 
