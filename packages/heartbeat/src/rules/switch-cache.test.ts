@@ -110,3 +110,14 @@ test('without a gateway nobody can greet, so the decoys end until a new member c
   cache.noteNewMember()
   expect(pass(2_000)).toBe('Caching, from 0.0.0.0')
 })
+
+test('rounds in which every member is silent use up no decoy', () => {
+  const { pass, lan, link } = begin()
+  lan.greeting = []
+  link.facts.hasGateway = false
+  pass(100)
+  lan.nodes = []
+  pass(60_000)
+  Object.assign(lan, { nodes: ['b', 'c'], answers: () => true })
+  expect(pass(61_000)).toBe('Caching, from 0.0.0.0')
+})

@@ -138,9 +138,9 @@ export class SwitchCache {
     const isNeeded = phase.sent < MAX_SENT[phase.is] || (phase.is === 'Decoys' && this.#suspectsCache(suspects, again))
     if (!isNeeded) return
 
-    phase.sent++
     const target = this.#takeTarget(suspects.length > 0 ? suspects : living, living)
     if (target?.kernel.address === undefined) return
+    phase.sent++
     const test = phase.is === 'Decoys' ? 'decoy' : 'anonymous'
     this.#common.emit({ do: 'test-switch', test, link: this.#link.index, ip: target.kernel.address, mac: target.mac })
   }
