@@ -51,7 +51,10 @@ export interface LinkProbe {
   greet(linkIndex: number): void
   /** Asks for the address of a living node: `decoy` at a MAC that nobody has, so only a cache answers, and `anonymous` from 0.0.0.0. */
   testSwitch(linkIndex: number, test: 'decoy' | 'anonymous', ip: Ip, mac: Mac): void
-  /** Probes the kernel of a node by unicast. With `isAnonymous`, the sender address is 0.0.0.0. */
+  /**
+   * Probes the kernel of a node by unicast. With `isAnonymous`, the sender address is 0.0.0.0. The first probe of a node decides that for all
+   * later ones, until its socket has been idle for IDLE_MS.
+   */
   askNode(linkIndex: number, ip: Ip, mac: Mac, isAnonymous?: boolean): void
   close(): void
 }

@@ -34,7 +34,7 @@ export const PLAIN_SCHEDULES: Readonly<Record<Family, Schedule>> = {
 
 /**
  * The rounds for an address in the subnet of a router, which may be an EVPN leaf. The rows follow no formula, but keep these rules:
- * - The first frame is the request, which moves most clients. The update must be second for announcement-schedule.ts to give it priority.
+ * - The first frame is the request, which moves most clients. The update must be second for announcement-queues.ts to give it priority.
  * - The update is repeated in later rounds, because Linux ignores it for a second after an entry has changed.
  * - IPv4 has nine frames. With the request to the router that makes ten, as many as PLAIN_SCHEDULES has.
  * - All rounds are sent even if the router has answered, because a leaf answers before the other leaves have learned anything.

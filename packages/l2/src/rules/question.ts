@@ -2,7 +2,8 @@
  * Builds the ARP and NDP requests with which a speaker asks who has an address. They differ in sender and destination.
  *
  * - `questionOf` asks as a client would, to see what clients are told.
- * - `quietQuestionOf` looks for conflicts, normally without changing any client's cache.
+ * - `requestFrom` asks from a given address, so that the host that is asked learns its MAC.
+ * - `quietQuestionOf` looks for conflicts, normally without changing any client's cache. `quietQuestionTo` sends that to one MAC.
  * - `questionToHost` looks for conflicts over an address that a host may give up after a probe from 0.0.0.0.
  */
 import { BROADCAST_MAC, cidrContains, cidrOf, familyOf, type Ip, ipToInt, type Mac } from '@clarion/inet'

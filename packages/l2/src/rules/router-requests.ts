@@ -14,7 +14,7 @@
  * the IP, from a ping or from a leaf's cache. They then pass the answer back and forth until its hop limit ends, like any packet that
  * belongs to no Service. The table of `clarion pools -o nftables` drops it at once.
  *
- * This file only keeps the state. announcement-schedule.ts asks `next` for the next frame, and reports it with `noteRequest` or
+ * This file only keeps the state. link-schedule.ts asks `next` for the next frame, and reports it with `noteRequest` or
  * `noteProbe`.
  */
 import { cidrContains, cidrOf, familyOf, type Ip, ipToInt } from '@clarion/inet'
