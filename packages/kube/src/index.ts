@@ -41,7 +41,7 @@ export {
 export { type ApiClusterOptions, openApiCluster } from './api-cluster.ts'
 export type { ApiAnswer, ApiClient, ApiRequest } from './client/client.ts'
 export { type ConnectOptions, connectApi, NoKubeconfig } from './client/connect.ts'
-export type { ApiFailure } from './client/failure.ts'
+export { type ApiFailure, isApiFailure } from './client/failure.ts'
 export { fromJson, toJson } from './client/json.ts'
 export { type MetricsReview, metricsReview } from './client/metrics-review.ts'
 export { connectionFault } from './client/tls-fault.ts'

@@ -14,6 +14,7 @@ import {
   type ApiFailure,
   type ConfigKind,
   type ConfigListed,
+  isApiFailure,
   listsOf,
   readConfigItem,
 } from '@clarion/kube'
@@ -60,7 +61,7 @@ export function createReviewer({ namespace, list, known, clock }: ReviewOptions)
     let lists = listsOf(config)
     const unreadable: string[] = []
     for (const [listedKind, result] of listed) {
-      if ('ok' in result) return refuseAsUnread(result) // Only a failure has that field.
+      if (isApiFailure(result)) return refuseAsUnread(result)
       lists = { ...lists, [listedKind]: result.lists[listedKind] }
       unreadable.push(...result.unreadable)
     }

@@ -13,7 +13,7 @@ import type {
 } from '@clarion/core'
 import { at, parseKind, pathOf, textAt, viewConfig, viewQuota, viewReservation, withQuery } from '@clarion/kinds'
 import type { ApiClient } from '../client/client.ts'
-import { type ApiFailure, noAnswer } from '../client/failure.ts'
+import { type ApiFailure, isApiFailure, noAnswer } from '../client/failure.ts'
 
 /** The kinds that make up the configuration. */
 export interface ConfigSpecs {
@@ -133,7 +133,7 @@ export async function listConfig(kinds: readonly ConfigKind[], options: ListOpti
   let lists = NO_LISTS
   const unreadable: string[] = []
   for (const [kind, listed] of results) {
-    if ('ok' in listed) return listed
+    if (isApiFailure(listed)) return listed
     lists = { ...lists, [kind]: listed.items }
     unreadable.push(...listed.unreadable.map((name) => `${kind} ${name}`))
   }

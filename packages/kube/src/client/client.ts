@@ -1,7 +1,7 @@
 import type { PlainObject } from '@clarion/kinds'
 import type { Clock } from '@clarion/program/clock'
 import { type Backoff, backoffMs, pause } from './backoff.ts'
-import type { ApiFailure } from './failure.ts'
+import { type ApiFailure, isApiFailure } from './failure.ts'
 import { parseAnswer, toJson } from './json.ts'
 import type { HttpRequest } from './link.ts'
 import { type AnswerEnd, readLines, readText } from './reading.ts'
@@ -171,7 +171,7 @@ export class ApiClient {
       signal,
     })
     if (head.status === 401) this.#transport.forgetCredentials()
-    if ('ok' in head) return head // Only a failure has the field `ok`.
+    if (isApiFailure(head)) return head
     opened()
     return readLines(head.body, line)
   }
@@ -218,7 +218,7 @@ export class ApiClient {
     // A command waits for the login before its timeout starts, because a person may have to answer a prompt.
     if (this.#options.isPatient) {
       const login = await this.#transport.awaitCredentials(this.#closing.signal)
-      if ('ok' in login) return login
+      if (isApiFailure(login)) return login
     }
     const deadline = new AbortController()
     const timeoutMs = timeoutMsOf(request)
@@ -228,7 +228,7 @@ export class ApiClient {
     try {
       for (let retriesLeft = request.method === 'GET' ? MAX_READ_RETRIES : 0; ; retriesLeft--) {
         const head = await this.#transport.send(toHttpRequest(request, timeoutMs, deadline.signal))
-        if ('ok' in head) return head
+        if (isApiFailure(head)) return head
         if (head.warning !== undefined) request.warned?.(head.warning)
         const body = await readText(head.body, head.encoding)
         if (body.ok) request.onLength?.(body.text.length)

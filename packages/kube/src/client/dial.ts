@@ -7,7 +7,7 @@ import { connect as connectTcp, type Socket } from 'node:net'
 import { connect, createSecureContext, type TLSSocket } from 'node:tls'
 import type { Clock } from '@clarion/program/clock'
 import { codeOf } from '@clarion/program/error-of'
-import { type ApiFailure, noAnswer } from './failure.ts'
+import { type ApiFailure, isApiFailure, noAnswer } from './failure.ts'
 import type { Tls } from './kubeconfig/connection.ts'
 import { hostOf, NOT_SENT, SILENT } from './link.ts'
 import { sharedLookup } from './shared-lookup.ts'
@@ -52,7 +52,7 @@ export function dial(server: URL, tls: Tls, clock: Clock, signal: AbortSignal): 
     cancelTimeout()
     signal.removeEventListener('abort', abort)
     // Close all attempts but the winner. A result with the field `ok` is a failure, and has no winner.
-    for (const tcp of pendingSockets) if ('ok' in result || tcp !== result.tcp) tcp.destroy()
+    for (const tcp of pendingSockets) if (isApiFailure(result) || tcp !== result.tcp) tcp.destroy()
     pendingSockets.clear()
     resolve(result)
   }

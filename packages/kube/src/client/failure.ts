@@ -15,6 +15,11 @@ export interface ApiFailure {
   readonly fields: readonly string[]
 }
 
+/** Tells a failed request from a value, such as a connection, credentials or a response. */
+export function isApiFailure(result: object): result is ApiFailure {
+  return 'ok' in result && result.ok === false
+}
+
 const MAX_MESSAGE_LENGTH = 500
 
 /** Builds the failure of a request that got no response, or an unreadable one. */
