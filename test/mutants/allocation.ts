@@ -67,7 +67,7 @@ export const ALLOCATION_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'a requested address is given away before its pair is free',
-    file: 'packages/core/src/allocate/plan.ts',
+    file: 'packages/core/src/allocate/plan-service.ts',
     find: 'hasNoHolder(ip) && mayHave(ip)',
     replace: 'ip === undefined',
     tests: ['test/plan/contention'],

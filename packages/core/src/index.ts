@@ -1,6 +1,7 @@
 /**
- * Clarion's decisions as pure functions. Facts come in as read-only values, and writes go out as values called effects. The clock, hashes
- * and random numbers are arguments. This file exports what other packages use.
+ * Clarion's decisions, without any input or output. Facts come in as read-only values, and writes go out as values called effects. The
+ * clock, hashes and random numbers are arguments. A few classes keep state between decisions, such as `ReleaseGuard` and the
+ * `AddressIndex`, which `plan` writes to. This file exports what other packages use.
  *
  *     addresses/  who has which address          allocate/  what a Service gets: begin at plan.ts
  *     pools/      which addresses are free       reserve/   reservations and quotas
@@ -57,7 +58,7 @@ export {
 } from './allocate/evaluate-losses.ts'
 export { explainPools, type PoolAnswer } from './allocate/find-address.ts'
 export { isSameSet, whyNotKeep } from './allocate/keep-addresses.ts'
-export { asksToMove } from './allocate/losses.ts'
+export { asksToMove } from './allocate/meets-request.ts'
 export {
   assignedStep,
   heldEvent,

@@ -142,7 +142,7 @@ export class Simulation {
     const safety = { factsComplete: after.complete, otherAllocatorActive: this.#otherAllocatorActive }
     const withhold = (intent: Intent) => this.#guard.whyWithheld(intent, safety)
     const planned = plan({ services: this.#objects.services, index: this.#index, lbClass, now, withhold }, keys)
-    this.#isAddressFreed = planned.unplanned // An address that was planned for a Service, but never written, is free again.
+    this.#isAddressFreed = planned.freesAtOnce // An address that was planned for a Service, but never written, is free again.
     for (const [key, decision] of planned.decisions) {
       this.#marked.delete(key)
       const earlier = this.#decisions.get(key)

@@ -16,7 +16,6 @@ export function followChanges(deps: AllocatorDeps): (changes: readonly Change[])
   const { cluster, index, guard, losses, otherAllocator, reserving, completion, retries } = deps
   const { report, leads, mark, markAll, evaluateAndMark } = deps
   const { facts } = cluster
-  // `mark` queues Services, and `index.waiting` has the pending ones that a freed address may help.
 
   const noteService = (key: ServiceKey): void => {
     otherAllocator.note(key, facts.services.get(key), leads())

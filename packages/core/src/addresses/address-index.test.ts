@@ -159,13 +159,13 @@ describe('a plan reports that addresses become free', () => {
       index,
       now: 0,
     }
-    expect(plan(facts, [a.key]).freed).toBe(true)
+    expect(plan(facts, [a.key]).freesByWrites).toBe(true)
   })
 
   test('a plan that frees nothing reports nothing', () => {
     const index = indexWith(a)
     const facts = { services: new Map([[a.key, a]]), claims: new Map(), config, lbClass: undefined, index, now: 0 }
-    expect(plan(facts, [a.key]).freed).toBe(false)
+    expect(plan(facts, [a.key]).freesByWrites).toBe(false)
   })
 
   test('without a configuration nothing is decided, and nothing written', () => {
@@ -180,8 +180,8 @@ describe('a plan reports that addresses become free', () => {
       index,
       now: 0,
     }
-    const { decisions, effects: steps, freed } = plan(facts, [a.key])
-    expect([decisions.get(a.key), steps.size, freed]).toMatchObject([{ refusal: { why: 'PoolsUnknown' } }, 0, false])
+    const { decisions, effects: steps, freesByWrites } = plan(facts, [a.key])
+    expect([decisions.get(a.key), steps.size, freesByWrites]).toMatchObject([{ refusal: { why: 'PoolsUnknown' } }, 0, false])
   })
 
   test('with a class of our own, Services without a class are not ours', () => {

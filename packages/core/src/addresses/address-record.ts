@@ -19,7 +19,7 @@ const FREE: AddressRecord = { claim: undefined, shownBy: [], plannedFor: [], hid
 export interface KnownServices {
   serviceOf(key: ServiceKey): ServiceView | undefined
   /** Whether a Service of this sharing group (same sharing key and backends) waits for an address. */
-  isAwaited(sharingGroup: string): boolean
+  hasWaiting(sharingGroup: string): boolean
 }
 
 export class AddressRecords {
@@ -118,7 +118,7 @@ export class AddressRecords {
     const after = this.#mayBeShared(record) ? occupancyOf(record, this.#services.serviceOf) : undefined
     if (before === undefined && after?.group === undefined) return false
     this.shared.note(ip, this.poolOf(ip), after)
-    return after?.group !== undefined && (wasReleasing || mayAdmitMore(before, after)) && this.#services.isAwaited(after.group)
+    return after?.group !== undefined && (wasReleasing || mayAdmitMore(before, after)) && this.#services.hasWaiting(after.group)
   }
 
   /**

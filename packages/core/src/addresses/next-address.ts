@@ -14,6 +14,7 @@ import { spanOfCidr, subtractSpans } from '../span.ts'
 import type { AddressIndex } from './address-index.ts'
 import { isFree } from './address-record.ts'
 import type { AllocationRequest, Refusal } from './decision.ts'
+import { whyNotGain } from './gain.ts'
 
 /** Returns the pool that contains all of these addresses, or why there is no such pool. */
 export function findAssignablePool(index: AddressIndex, ips: readonly Ip[]): Pool | Refusal {
@@ -64,9 +65,9 @@ export function findLowestReserved(
       // `isKept`: the address's NetBox record has data of a person or of a former cluster. So that no other Service gets the address by
       // chance, this search takes it only on request.
       if (!isOpen(ip) || (reserved.isKept(ip) && !isRequested)) continue
-      if (!index.inCooldown.get(ip)?.cooldown.isRestored) return index.whyNotGain(ip, service, now) ?? ip
+      if (!index.inCooldown.get(ip)?.cooldown.isRestored) return whyNotGain(ip, service, index, now) ?? ip
       inCooldown ??= ip
     }
   }
-  return inCooldown && (index.whyNotGain(inCooldown, service, now) ?? inCooldown)
+  return inCooldown && (whyNotGain(inCooldown, service, index, now) ?? inCooldown)
 }

@@ -4,6 +4,7 @@ import type { ServiceView } from '../facts.ts'
 import { compareIps } from '../sorted.ts'
 import type { AddressIndex } from './address-index.ts'
 import type { AllocationRequest } from './decision.ts'
+import { whyNotGain } from './gain.ts'
 import { isHeldBy } from './sharing.ts'
 
 /**
@@ -31,10 +32,10 @@ export function addressesFor(
   const inCooldown = index.inCooldown.keptFor(key).filter((ip) => index.mayCoolDown(ip))
   // `reserved.keptFor` has the addresses that NetBox records for this name, in records with data of a person or of a former cluster.
   const inherited = [...former, ...inCooldown, ...index.constraints.reserved.keptFor(key)]
-  const restored = index.restoredFor(service, now).filter((ip) => index.whyNotGain(ip, service, now) === undefined)
+  const restored = index.restores.addressesFor(service, now).filter((ip) => whyNotGain(ip, service, index, now) === undefined)
   const own = new Set([...claimed, ...planned, ...service.ips.toSorted(compareIps), ...restored])
   return {
     own: [...own].filter(mayHold),
-    inherited: inherited.filter((ip) => mayHold(ip) && index.whyNotGain(ip, service, now) === undefined),
+    inherited: inherited.filter((ip) => mayHold(ip) && whyNotGain(ip, service, index, now) === undefined),
   }
 }

@@ -21,7 +21,7 @@ import { compareIps } from '../sorted.ts'
 export function nameAwaitedAddress(refusal: Refusal, service: ServiceView, index: AddressIndex, now: number): Refusal {
   if (refusal.why !== 'QuotaExceeded' || service.request.ips.some((ip) => index.whyNotHold(ip, service) !== undefined))
     return refusal
-  const awaited = index
+  const awaited = index.restores
     .awaitingClaims()
     .flatMap((claim) => findAwaitedInQuota(claim, refusal, service.namespace, index, now) ?? [])
   const [first] = awaited.toSorted(compareAwaited)

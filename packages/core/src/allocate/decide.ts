@@ -21,6 +21,7 @@ import {
   type Refusal,
   type Refused,
 } from '../addresses/decision.ts'
+import { whyNotGain } from '../addresses/gain.ts'
 import { whyOfNode } from '../addresses/precedence.ts'
 import type { WaitsFor } from '../addresses/waiting.ts'
 import type { ServiceView } from '../facts.ts'
@@ -75,7 +76,7 @@ function keepOwnAddresses(
 /** Returns a refusal while the Service's restored address waits for a sync with NetBox. The Service takes no other address meanwhile. */
 function whyRestoredMustWait({ service, ips, now }: AllocationRequest, index: AddressIndex): Refusal | undefined {
   if (service.ips.length > 0 || ips.length > 0) return undefined
-  const refusals = index.restoredFor(service, now).map((ip) => index.whyNotGain(ip, service, now))
+  const refusals = index.restores.addressesFor(service, now).map((ip) => whyNotGain(ip, service, index, now))
   return refusals.find((refusal) => refusal?.why === 'NetBoxAwaited')
 }
 
@@ -89,7 +90,7 @@ function findRestored(request: AllocationRequest, index: AddressIndex): Found | 
   const ips = request.ips.length === 0 ? findFormerIps(service, index, now) : undefined
   if (ips === undefined) return undefined
   const pool = poolToKeep(ips, request, index)
-  const mayGain = (ip: Ip) => (whyOfNode(ip, service, index.pools) ?? index.whyNotGain(ip, service, now)) === undefined
+  const mayGain = (ip: Ip) => (whyOfNode(ip, service, index.pools) ?? whyNotGain(ip, service, index, now)) === undefined
   if (!isRefusal(pool) && whyNotFor(pool.view, service, index) === undefined && ips.every(mayGain)) {
     return { ips, pool: pool.name, how: 'Claimed', additional: undefined }
   }

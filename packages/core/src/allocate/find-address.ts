@@ -13,6 +13,7 @@
 import { type Family, familyOf, type Ip } from '@clarion/inet'
 import type { AddressIndex } from '../addresses/address-index.ts'
 import { type AllocationRequest, familiesOf, type Granted, ipFamilies, isRefusal, type Refusal } from '../addresses/decision.ts'
+import { whyNoMore, whyNotGain } from '../addresses/gain.ts'
 import { findAssignablePool, findLowestReserved, findNextFree } from '../addresses/next-address.ts'
 import { addressesFor } from '../addresses/own-addresses.ts'
 import { awaitsAllHolders } from '../addresses/restored-claims.ts'
@@ -87,7 +88,7 @@ function requestedAddresses({ service, ips, now }: AllocationRequest, index: Add
   const notFor = whyNotFor(poolOfIps.view, service, index)
   if (notFor !== undefined) return { why: notFor, pool }
   for (const ip of ips) {
-    const refusal = index.whyNotGain(ip, service, now) ?? index.whyNotHold(ip, service)
+    const refusal = whyNotGain(ip, service, index, now) ?? index.whyNotHold(ip, service)
     if (refusal !== undefined) return refusal
   }
   return { ips, pool, how: 'Requested', additional: undefined }
@@ -301,7 +302,7 @@ export function addressIn(
     own.find((ip) => isInPool(ip) && (reservation === undefined || reservationHas(reservation, ip))) ??
     inherited.find((ip) => isInPool(ip) && (reservation === undefined || reserved.of(ip) === reservation))
   if (ownIp !== undefined) return ownIp
-  const mayGain = (ip: Ip) => reserved.of(ip) === reservation && index.whyNotGain(ip, service, now) === undefined
+  const mayGain = (ip: Ip) => reserved.of(ip) === reservation && whyNotGain(ip, service, index, now) === undefined
   const mayHold = (ip: Ip) => !leaves?.includes(ip) && mayGain(ip) && index.whyNotHold(ip, service) === undefined
   // `isKept`: the address's NetBox record has data of a person or of a former cluster. Such an address is shared only while a Service uses
   // it, and a claim from a backup whose Services are all still missing does not prove that.
@@ -309,7 +310,7 @@ export function addressIn(
   const shared = index.shared.lowest(pool.name, family, service, mayJoin)
   if (shared !== undefined) return shared
   if (reservation !== undefined) return findLowestReserved(index, pool, family, reservation, request)
-  const limit = index.whyNoMore(pool.name, family, service)
+  const limit = whyNoMore(pool.name, family, service, index)
   if (limit !== undefined) return limit
   return findUnusedAddress(pool, family, service, index, supply, mayHold)
 }

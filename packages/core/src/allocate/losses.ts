@@ -14,15 +14,14 @@
 import { BITS, familyOf, type Ip, ipToInt } from '@clarion/inet'
 import type { AddressIndex } from '../addresses/address-index.ts'
 import { isRefusal, type Refusal } from '../addresses/decision.ts'
-import { findMetRequest } from '../addresses/met-request.ts'
 import { findAssignablePool } from '../addresses/next-address.ts'
 import { assignedTo } from '../addresses/own-addresses.ts'
-import { isHeldBy } from '../addresses/sharing.ts'
-import { type ClaimView, isOurs, type NodeView, type ServiceView } from '../facts.ts'
+import { isOurs, type NodeView, type ServiceView } from '../facts.ts'
 import { whyNotFor } from '../pools/service-allocation.ts'
 import { reservationHas } from '../reserve/reservations.ts'
 import { decide } from './decide.ts'
-import { isSameSet, whyNotKeep } from './keep-addresses.ts'
+import { whyNotKeep } from './keep-addresses.ts'
+import { heldClaimAt, meetsRequest, requestedReservation } from './meets-request.ts'
 
 export interface Loss {
   readonly service: ServiceView
@@ -67,41 +66,53 @@ const CAUSES: { readonly [Why in Cause]?: string } = {
 export function findLosses(services: Iterable<ServiceView>, facts: LossFacts, now: number): Losses {
   const { index, lbClass } = facts
   const lost: Loss[] = []
-  // The Services whose addresses do not suit them, but that lose none yet. They may follow when others leave.
-  const others: ServiceView[] = []
+  // These Services have addresses that no longer suit them, but lose none yet. They may follow when others leave.
+  const staying: ServiceView[] = []
   let assigned = 0
   for (const service of services) {
     if (!isOurs(service, lbClass) || assignedTo(index, service).length === 0) continue
     assigned++
-    if (whyNotKept(service, index) === undefined) continue
+    if (findCause(service, index) === undefined) continue
     const loss = findLoss(service, facts, now)
-    if (loss === undefined) others.push(service)
+    if (loss === undefined) staying.push(service)
     else lost.push(loss)
   }
-  for (const service of findFollowing(lost, others, index)) {
+  for (const service of findFollowing(lost, staying, index)) {
+    // No decision moves a follower yet, so it counts as losing all the addresses that its status shows.
     if (meetsRequest(service, service.ips, index)) lost.push(lossOf(service, service.ips, 'RequestChanged', index))
   }
-  const named = new Set(lost.flatMap(({ service }) => index.constraints.reserved.get(service.request.reservation ?? '') ?? []))
-  const ranges = [
+  return { assigned, lost, ranges: describeRanges(lost, index) }
+}
+
+function describeRanges(lost: readonly Loss[], index: AddressIndex): readonly string[] {
+  const reservations = new Set(lost.flatMap(({ service }) => requestedReservation(service, index) ?? []))
+  return [
     ...Array.from(index.pools?.all() ?? [], ({ name, view }) => `pool ${name} ${view.written}`),
-    ...Array.from(named, ({ name, entries }) => `reservation ${name} ${entries.map(({ written }) => written)}`),
+    ...Array.from(reservations, ({ name, entries }) => `reservation ${name} ${entries.map(({ written }) => written)}`),
   ]
-  return { assigned, lost, ranges }
 }
 
 /** Returns the loss of one Service, or undefined if it keeps its addresses or has asked for the change. */
 export function findLoss(service: ServiceView, facts: LossFacts, now: number): Loss | undefined {
   const { index, lbClass } = facts
-  const cause = isOurs(service, lbClass) && index.pools !== undefined ? whyNotKept(service, index) : undefined
+  if (!isOurs(service, lbClass) || index.pools === undefined) return undefined
+  const cause = findCause(service, index)
   if (cause === undefined) return undefined
   const current = assignedTo(index, service)
   const decided = decide(service, index, now).ips
-  const ips = current.filter((ip) => !decided.includes(ip) && !isLeftByNode(ip, facts))
-  // A new request that cannot be met does not excuse an edit of the pools. Otherwise a Service with a mistyped annotation would lose its
-  // address when the pools are deleted, while all others keep theirs.
-  const isWished =
-    !meetsRequest(service, current, index) && (decided.length > 0 || whyNotOffered(current, service, index) === undefined)
-  return ips.length === 0 || isWished ? undefined : lossOf(service, ips, cause, index)
+  if (isWish(service, current, decided, index)) return undefined
+  const taken = current.filter((ip) => !decided.includes(ip) && !isLeftByNode(ip, facts))
+  return taken.length === 0 ? undefined : lossOf(service, taken, cause, index)
+}
+
+/** Whether the Service's owner has asked for the change from the `current` addresses to the `decided` ones. */
+function isWish(service: ServiceView, current: readonly Ip[], decided: readonly Ip[], index: AddressIndex): boolean {
+  const hasNewRequest = !meetsRequest(service, current, index)
+  if (!hasNewRequest) return false
+  if (decided.length > 0) return true
+  // The new request leaves the Service without an address. That is its owner's doing only if the pools still offer the current ones.
+  // Otherwise a Service with a mistyped annotation would lose its address when the pools are deleted, while all others keep theirs.
+  return isOffered(current, service, index)
 }
 
 /**
@@ -121,14 +132,15 @@ function isLeftByNode(ip: Ip, { index, nodes = new Map() }: LossFacts): boolean 
  * address while the reservation is full. If a loss frees an address there, the Service moves in, and may in turn make room for others. They
  * all count as losses now, because a release hold that began after the first releases could not undo them.
  */
-function findFollowing(lost: readonly Loss[], services: readonly ServiceView[], index: AddressIndex): ReadonlySet<ServiceView> {
-  const byReservation = Map.groupBy(services, ({ request }) => index.constraints.reserved.get(request.reservation ?? ''))
+function findFollowing(lost: readonly Loss[], staying: readonly ServiceView[], index: AddressIndex): ReadonlySet<ServiceView> {
+  const byReservation = Map.groupBy(staying, (service) => requestedReservation(service, index))
   const following = new Set<ServiceView>()
   let freed = lost.flatMap(({ ips }) => ips)
   while (freed.length > 0) {
     const next = [...byReservation].flatMap(([reservation, waiting]) => {
       const room = reservation && freed.find((ip) => reservationHas(reservation, ip) && index.poolAt(ip) !== undefined)
-      return waiting.filter((service) => room && !following.has(service) && whyNotOffered([room], service, index) === undefined)
+      if (room === undefined) return []
+      return waiting.filter((service) => !following.has(service) && isOffered([room], service, index))
     })
     for (const service of next) following.add(service)
     freed = next.flatMap((service) => service.ips)
@@ -138,62 +150,28 @@ function findFollowing(lost: readonly Loss[], services: readonly ServiceView[], 
 
 function lossOf(service: ServiceView, ips: readonly Ip[], cause: Cause, index: AddressIndex): Loss {
   const because = CAUSES[cause] ?? 'no pool offers the address any more'
-  return { service, ips, because, claims: ips.flatMap((ip) => claimOf(service, ip, index)?.uid ?? []) }
+  return { service, ips, because, claims: ips.flatMap((ip) => heldClaimAt(ip, service, index)?.uid ?? []) }
 }
 
-function claimOf(service: ServiceView, ip: Ip, index: AddressIndex): ClaimView | undefined {
-  const claim = index.claimAt(ip)
-  return claim && isHeldBy(claim, service) ? claim : undefined
-}
-
-/**
- * Returns why the configuration does not let the Service keep its addresses. Causes outside the configuration are ignored: two Services
- * that show one address, or a Service with two addresses of one family, as in the middle of a move.
- */
-function whyNotKept(service: ServiceView, index: AddressIndex): Cause | undefined {
-  const has = assignedTo(index, service)
-  const why = has.length === 0 ? undefined : whyNotKeep(has, service, index, { ignoresHolders: true })?.why
+/** Returns why the configuration does not let the Service keep its addresses. Other Services that show the same address are no cause. */
+function findCause(service: ServiceView, index: AddressIndex): Cause | undefined {
+  const current = assignedTo(index, service)
+  if (current.length === 0) return undefined
+  const why = whyNotKeep(current, service, index, { ignoresHolders: true })?.why
   const isMalformed = why === 'SameFamilyTwice' || why === 'TooManyAddresses' || why === 'UnreadableAddresses'
-  return isMalformed ? has.map((ip) => whyNotOffered([ip], service, index)).find(Boolean) : why
+  if (!isMalformed) return why
+  // A malformed list, such as two addresses of one family in the middle of a move, is no cause itself. But it may hide one, so each
+  // address is checked alone.
+  return current.map((ip) => findCauseInPools([ip], service, index)).find((cause) => cause !== undefined)
 }
 
 /** Returns undefined if one pool has all these addresses and permits the Service, and otherwise the reason why not. */
-function whyNotOffered(ips: readonly Ip[], service: ServiceView, index: AddressIndex): Cause | undefined {
+function findCauseInPools(ips: readonly Ip[], service: ServiceView, index: AddressIndex): Cause | undefined {
   const pool = findAssignablePool(index, ips)
   const why = isRefusal(pool) ? pool.why : whyNotFor(pool.view, service, index)
   return why === 'NamespaceUnknown' ? undefined : why
 }
 
-/**
- * Whether these addresses meet the Service's request: they fit its families and requested IPs, and lie in the pool and reservation that it
- * names, or did so earlier.
- */
-function meetsRequest(service: ServiceView, ips: readonly Ip[], index: AddressIndex): boolean {
-  const { request, clusterFamilies, familyPolicy } = service
-  const families = ips.map(familyOf)
-  const lacksFamily = familyPolicy !== 'PreferDualStack' && clusterFamilies.some((family) => !families.includes(family))
-  if (lacksFamily || families.some((family) => !clusterFamilies.includes(family))) return false
-  if (request.ips.length > 0 && !isSameSet(request.ips, ips)) return false
-  const reservation = index.constraints.reserved.get(request.reservation ?? '')
-  return ips.every((ip) => {
-    const claim = claimOf(service, ip, index)
-    const met = findMetRequest(service, claim)
-    // If no pool is known for the address, as when another load balancer has assigned it, it is taken to be from the requested one.
-    const pool = met.pool ?? index.poolAt(ip)?.name ?? claim?.pool ?? service.allocatedFromPool ?? request.pool
-    const isReserved = met.reservation === request.reservation || (reservation !== undefined && reservationHas(reservation, ip))
-    return (request.pool === undefined || request.pool === pool) && isReserved
-  })
-}
-
-/**
- * Whether the Service was edited so that it requests other addresses than it shows. Without `before`, it is assumed to have been edited.
- */
-export function asksToMove(before: ServiceView | undefined, service: ServiceView, index: AddressIndex): boolean {
-  return (
-    (before === undefined || describeRequest(before) !== describeRequest(service)) && !meetsRequest(service, service.ips, index)
-  )
-}
-
-function describeRequest({ request, familyPolicy, clusterFamilies }: ServiceView): string {
-  return JSON.stringify([request.pool, request.ips.toSorted(), request.reservation, familyPolicy, clusterFamilies])
+function isOffered(ips: readonly Ip[], service: ServiceView, index: AddressIndex): boolean {
+  return findCauseInPools(ips, service, index) === undefined
 }

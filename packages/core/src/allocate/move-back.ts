@@ -21,6 +21,7 @@
 import type { Ip } from '@clarion/inet'
 import type { AddressIndex } from '../addresses/address-index.ts'
 import { type AllocationRequest, type Granted, isRefusal, type Refusal, type Refused } from '../addresses/decision.ts'
+import { whyNotGain } from '../addresses/gain.ts'
 import { cooldownOfMove, openMoveOf } from '../addresses/restored-claims.ts'
 import type { WaitsFor } from '../addresses/waiting.ts'
 import type { ServiceView } from '../facts.ts'
@@ -41,7 +42,7 @@ interface Destination {
  */
 export function decideMove(request: AllocationRequest, keeps: boolean, index: AddressIndex): Granted | Refused | undefined {
   const { service, now } = request
-  const [move] = index.movesOf(service.key, now)
+  const [move] = index.restores.movesOf(service.key, now)
   if (move === undefined) return undefined
   const why: Refusal = { why: 'RestoreUnderWay', until: cooldownOfMove(move).until, isMoving: true }
   const lost = service.ips.length > 0 ? why : undefined
@@ -72,7 +73,7 @@ export function decideMove(request: AllocationRequest, keeps: boolean, index: Ad
  * is `Pools`, although no pool must change. The Service is then planned when that claim changes, and not whenever any address is freed.
  */
 export function moveWaitsFor(service: ServiceView, index: AddressIndex, now: number): WaitsFor | undefined {
-  if (index.movesOf(service.key, now).length === 0) return undefined
+  if (index.restores.movesOf(service.key, now).length === 0) return undefined
   const isHeld = (ip: Ip) => index.claimAt(ip)?.cooldown === undefined && index.findInWay(ip, service).length > 0
   return service.ips.length > 0 && findOrderedIps(service, index, now).some(isHeld) ? 'Pools' : 'Address'
 }
@@ -82,7 +83,7 @@ export function moveWaitsFor(service: ServiceView, index: AddressIndex, now: num
  * claims.
  */
 function findOrderedIps({ key, ips: shown }: ServiceView, index: AddressIndex, now: number): readonly Ip[] {
-  const move = index.movesOf(key, now).find(({ to }) => to.has(key))
+  const move = index.restores.movesOf(key, now).find(({ to }) => to.has(key))
   const ips = move?.to.get(key)?.toSorted(compareIps) ?? []
   const isComplete = ips.every((ip) => openMoveOf(index.claimAt(ip), now)?.to.has(key))
   return isComplete && ips.some((ip) => !shown.includes(ip)) ? ips : []
@@ -94,7 +95,7 @@ function findOrderedIps({ key, ips: shown }: ServiceView, index: AddressIndex, n
  */
 function findDestination(service: ServiceView, index: AddressIndex, now: number): Destination | undefined {
   const ips = findOrderedIps(service, index, now)
-  if (ips.length === 0 || ips.some((ip) => index.whyNotGain(ip, service, now) !== undefined)) return undefined
+  if (ips.length === 0 || ips.some((ip) => whyNotGain(ip, service, index, now) !== undefined)) return undefined
   const request = readRequest(service, index, now)
   const pool = isRefusal(request) ? request : poolToKeep(ips, request, index, { ignoresHolders: true })
   return isRefusal(pool) ? undefined : { ips, pool }

@@ -39,7 +39,7 @@ export interface Obstacle {
 }
 
 /**
- * Returns the awaited holder, or the restored cooldown, that is behind a refusal or a lost address. plan.ts removes it when its time is up.
+ * Returns the awaited holder, or the restored cooldown, that is behind a refusal or a lost address. plan-service.ts removes it when its time is up.
  */
 export function findObstacle(decision: Decision, index: AddressIndex, now: number): Obstacle | undefined {
   return findClash(decision, index, now) ?? findInQuota(decision, index)

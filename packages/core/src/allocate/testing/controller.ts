@@ -78,9 +78,9 @@ export class Controller extends IndexKeeper {
     const planned = this.planFor(keys)
     for (const [key, decision] of planned.decisions) this.decisions.set(key, decision)
     for (const [key, steps] of planned.effects) {
-      this.#underWay.begin(key, this.#habits.rework?.(steps, this.facts.services.get(key)) ?? steps, planned.freed)
+      this.#underWay.begin(key, this.#habits.rework?.(steps, this.facts.services.get(key)) ?? steps, planned.freesByWrites)
     }
-    if (planned.unplanned) this.mark(this.index.waiting)
+    if (planned.freesAtOnce) this.mark(this.index.waiting)
     watched?.(planned)
     return planned
   }
