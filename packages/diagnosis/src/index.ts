@@ -62,9 +62,9 @@ export { readServiceEvents, readServicePods, type ServicePod } from './cluster/s
 export { openLists } from './cluster/service-objects.ts'
 export { type ClusterOptions, DEFAULT_HEALTH_PORT, type Settings, USUAL_NAMESPACE } from './cluster/settings.ts'
 export { nameSome, readStates, silenceNotes } from './cluster/speaker-answers.ts'
+export { MAX_PORTS } from './connect/effort.ts'
 export { type Attempt, isErratic } from './connect/trial.ts'
 export { TrialMemory } from './connect/trial-memory.ts'
-export { MAX_PORTS } from './connect/try-services.ts'
 export { type Inspection, inspectCluster, joinEvidence } from './evidence/evidence.ts'
 export {
   type Assignments,
