@@ -12,6 +12,7 @@ import { type AnyObject, nameForKubectl, nameOf } from '../installed/objects.ts'
 import type { ReleaseFile, ReleaseFiles } from '../release-files.ts'
 import type { SourceChange } from '../source/compare-sets.ts'
 import { CRD } from '../source/source.ts'
+import { script } from './script.ts'
 
 export interface StepOptions extends Partial<Pick<CommonOptions, 'kubeconfig' | 'context' | 'lbClass'>> {
   readonly image?: string
@@ -52,10 +53,13 @@ export function commandsFor(change: SourceChange, { kubeconfig, context, lbClass
   const workloads = pairWorkloads(live, base).map(({ theirs }) => nameOf(theirs.object))
   const rollouts = workloads.map((name) => kubectl('-n', live.namespace, 'rollout', 'status', name))
   // `rollout status` alone would also succeed if an earlier step had failed and the workloads still ran MetalLB.
-  const checks = workloads.map((name) => {
-    const printError = toCommand(['echo', `${name} does not run Clarion`])
-    return `(${kubectl('-n', live.namespace, 'get', name, '-o', 'jsonpath={..env}')} | grep -q CLARION_ || { ${printError}; false; })`
-  })
+  const checks = workloads.flatMap(
+    (name) => script`
+      (
+        ${kubectl('-n', live.namespace, 'get', name)} -o 'jsonpath={..env}' | grep -q CLARION_ ||
+        { echo ${toCommand([`${name} does not run Clarion`])}; false; }
+      )`,
+  )
   return {
     kubectl,
     helm: (...args) => helm('-n', source?.namespace ?? live.namespace, ...args),

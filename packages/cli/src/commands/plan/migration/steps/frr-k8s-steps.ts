@@ -6,6 +6,9 @@
  *     rollback    restore frr-k8s while OnDelete holds the speakers back, replace them node by node, end OnDelete
  *
  * Each node has its own command, which waits for its sessions. The first failure ends the step, and the step can be repeated.
+ *
+ * The operator pastes the scripts into a POSIX shell. So each function has its body in ( ): in that subshell, `exit` and
+ * variables do not reach the operator's shell. script.ts explains the layout, and test/kubernetes runs the steps.
  */
 import { SESSION_PREFIX } from '@clarion/kinds'
 import { toCommand } from '../../../../output/shell.ts'
@@ -16,20 +19,12 @@ import { nameOf } from '../installed/objects.ts'
 import { protectObjects, type SourceChange } from '../source/compare-sets.ts'
 import { type FrrK8s, isRemoved } from '../source/read-frr-k8s.ts'
 import { type Commands, optionalStep, step } from './commands.ts'
+import { script } from './script.ts'
 
 /** How long a step waits for a session. A router can refuse a neighbour for some minutes after its session has failed. */
 const WAIT_SECONDS = 300
-const TIMEOUT = `--timeout=${WAIT_SECONDS}s`
-/**
- * Filters vtysh's output for a session that has been up for 20 s. Routes can come seconds after the session, and FRR may reset it
- * once if BFD came up first.
- */
-const HAS_LASTED = "grep 'BGP state = Established' | grep -v 'up for 00:00:[01]'"
 const IF_STUCK = `If a session is not up within ${WAIT_SECONDS / 60} minutes, the commands stop, and the other nodes still serve. Repair it, or take it out of its line, and repeat this step.`
 const CONFIGURATIONS = 'frrconfigurations.frrk8s.metallb.io'
-
-/** Defines a shell function. Its body runs in a subshell, so neither its variables nor `exit` reach the operator's shell. */
-const shellFunction = (name: string, ...commands: readonly string[]): string => `${name}() (${commands.join(' && ')})`
 
 /**
  * Returns the steps before the rollout. They let Clarion connect as soon as frr-k8s ends a session, and protect frr-k8s from
@@ -69,26 +64,27 @@ export function leaveFrrK8s({ frrK8s, live, source }: SourceChange, commands: Co
   ]
 }
 
-/** For each node, deletes MetalLB's FRRConfiguration, and waits until Clarion's speaker reports its sessions as up. */
+/** Returns the step that moves the sessions from frr-k8s to Clarion, node by node. */
 function handOver({ namespace, nodes, generated }: FrrK8s, speakerNamespace: string, { kubectl }: Commands): readonly Step[] {
-  const remove = (...names: readonly string[]) =>
-    kubectl('-n', namespace, 'delete', '--ignore-not-found', CONFIGURATIONS, ...names)
-  const awaitPeer = `${kubectl('-n', speakerNamespace, 'wait', TIMEOUT)} "--for=condition=${SESSION_PREFIX}$peer" "configurationstates.metallb.io/speaker-$node"`
-  const unusedConfigurations = generated.filter(({ node }) => !nodes.some(({ name }) => name === node))
-  const definition = shellFunction(
-    'hand_over',
-    'node=$1',
-    'shift',
-    `${remove()} "metallb-$node"`,
-    `for peer; do ${awaitPeer} || exit; done`,
-  )
+  const defineHandOver = script`
+    # hand_over NODE BGPPEER...
+    hand_over() (
+      node=$1 && shift &&
+      # frr-k8s ends the node's sessions when MetalLB's FRRConfiguration is gone.
+      ${kubectl('-n', namespace)} delete --ignore-not-found ${CONFIGURATIONS} "metallb-$node" &&
+      # Clarion's speaker then connects, and reports each session as a condition.
+      for peer; do
+        ${kubectl('-n', speakerNamespace)} wait --timeout=${WAIT_SECONDS}s
+          "--for=condition=${SESSION_PREFIX}$peer" "configurationstates.metallb.io/speaker-$node" || exit;
+      done
+    )`
+  const handOverNodes = nodes.map(({ name, peers }) => toCommand(['hand_over', name, ...peers]))
+  // MetalLB may have left FRRConfigurations for other nodes, such as deleted ones. They would block the removal of frr-k8s.
+  const unused = generated.filter(({ node }) => !nodes.some(({ name }) => name === node)).map(({ name }) => name)
+  const deleteUnused = kubectl('-n', namespace, 'delete', '--ignore-not-found', CONFIGURATIONS, ...unused)
   return optionalStep(
     `Hand the sessions over without delay, because the routes of frr-k8s are frozen now. Each line names a node and its BGPPeers. ${IF_STUCK}`,
-    [
-      ...(nodes.length > 0 ? [definition] : []),
-      ...nodes.map(({ name, peers }) => toCommand(['hand_over', name, ...peers])),
-      ...(unusedConfigurations.length > 0 ? [remove(...unusedConfigurations.map(({ name }) => name))] : []),
-    ],
+    [...(nodes.length > 0 ? defineHandOver : []), ...handOverNodes, ...(unused.length > 0 ? [deleteUnused] : [])],
   )
 }
 
@@ -103,10 +99,15 @@ function removeFrrK8s(frrK8s: FrrK8s, { kubectl }: Commands): Step {
     const reason = handwritten.length > 0 ? `for ${names}` : 'because it has its own installation'
     return step(`frr-k8s stays ${reason}. It holds the BFD ports, so Clarion's sessions have no BFD until you remove it.`)
   }
-  const list = kubectl('get', CONFIGURATIONS, '--all-namespaces', '-o', 'name')
+  const deleteIfUnused = script`
+    (
+      left=$(${kubectl()} get ${CONFIGURATIONS} --all-namespaces -o name) &&
+      [ -z "$left" ] || { echo "frr-k8s may still be in use: $left"; false; }
+    ) &&
+    ${kubectl('-n', namespace)} delete --ignore-not-found ${toCommand(bundled.map(nameOf))}`
   return step(
     'Remove frr-k8s, which frees the BFD ports. Nothing is deleted while an FRRConfiguration is left.',
-    `(left=$(${list}) && [ -z "$left" ] || { echo "frr-k8s may still be in use: $left"; false; }) && ${kubectl('-n', namespace, 'delete', '--ignore-not-found', ...bundled.map(nameOf))}`,
+    ...deleteIfUnused,
   )
 }
 
@@ -132,6 +133,9 @@ export function restoreMetalLB(
   const speaker = findWorkload(live, 'speaker')
   if (!frrK8s?.runsSessions || speaker === undefined) return [restore, commands.awaitRollout]
   const webhooks = frrK8s.bundled.filter(({ kind }) => kind === 'Deployment')
+  const awaitWebhooks = webhooks.map((webhook) =>
+    commands.kubectl('-n', frrK8s.namespace, 'rollout', 'status', nameOf(webhook), `--timeout=${WAIT_SECONDS}s`),
+  )
   const speakers = { namespace: live.namespace, podLabels: speaker.object.spec.selector.matchLabels }
   return [
     step(
@@ -141,7 +145,7 @@ export function restoreMetalLB(
     // OnDelete ends in the same step, so a failure on one node also stops the remaining speakers from being rolled.
     step(
       `Replace the speakers node by node. Each line names a node and its routers, so correct the lines if these have changed. ${IF_STUCK} ${endOnDelete.text}`,
-      ...webhooks.map((webhook) => commands.kubectl('-n', frrK8s.namespace, 'rollout', 'status', nameOf(webhook), TIMEOUT)),
+      ...awaitWebhooks,
       ...defineHandBack(frrK8s, speakers, commands),
       ...frrK8s.nodes.map(({ name, routers }) => toCommand(['hand_back', name, ...routers])),
       ...endOnDelete.commands,
@@ -152,37 +156,61 @@ export function restoreMetalLB(
 
 type Pods = Pick<FrrK8s, 'namespace' | 'podLabels'>
 
-/**
- * Defines `hand_back NODE ROUTER...`, which replaces one speaker and waits for its sessions. It queries FRR directly, because a
- * BGPSessionState can be two minutes old, and older releases of frr-k8s write none.
- */
+function selectorOf({ podLabels }: Pods): string {
+  const labels = Object.entries(podLabels).map(([key, value]) => `${key}=${value}`)
+  return toCommand([labels.join(',')])
+}
+
+/** Returns the shell functions that give one node's sessions back to frr-k8s. The last one calls the others, and sets their $node. */
 function defineHandBack(frrK8s: FrrK8s, speakers: Pods, { kubectl }: Commands): readonly string[] {
-  const onNode = ({ namespace, podLabels }: Pods) => {
-    const selector = Object.entries(podLabels).map(([key, value]) => `${key}=${value}`)
-    return `${kubectl('-n', namespace)} "$@" ${toCommand(['pods', '-l', selector.join()])} "--field-selector=spec.nodeName=$node"`
-  }
-  const showNeighbor = `${kubectl('-n', frrK8s.namespace, 'exec')} "$(on_frr get -o name)" -c frr -- timeout 10 vtysh -c "show bgp vrf all neighbors $1"`
-  const giveUp = '{ echo "$node has no session with $1: $answer"; exit 1; }'
-  const replace = [
-    `on_frr wait --for=condition=Initialized ${TIMEOUT}`, // An initialized pod shows that the node has pulled the images.
-    `on_speaker delete ${TIMEOUT}`,
-    // FRR needs a restart, because its BFD daemon has aborted if Clarion held the BFD port.
-    ...(isRemoved(frrK8s) ? [`on_frr delete ${TIMEOUT}`] : []),
-  ]
-  return [
-    shellFunction('on_speaker', onNode(speakers)),
-    shellFunction('on_frr', onNode(frrK8s)),
-    shellFunction(
-      'replace_speaker',
-      `case $(on_speaker get -o 'jsonpath={..env}') in *CLARION_*) ${replace.join(' && ')};; esac`,
-    ),
-    shellFunction(
-      'await_session',
-      `end=$(($(date +%s) + ${WAIT_SECONDS}))`,
-      `until answer=$(${showNeighbor} 2>&1) && echo "$answer" | ${HAS_LASTED}; do [ "$(date +%s)" -lt "$end" ] || ${giveUp}; sleep 2; done`,
-    ),
-    shellFunction('hand_back', 'node=$1', 'shift', 'replace_speaker', 'for router; do await_session "$router" || exit; done'),
-  ]
+  return script`
+    # on_speaker VERB [FLAG...] runs kubectl on the node's speaker pod.
+    on_speaker() (
+      ${kubectl('-n', speakers.namespace)} "$@" pods -l ${selectorOf(speakers)} "--field-selector=spec.nodeName=$node"
+    )
+
+    # on_frr VERB [FLAG...] runs kubectl on the node's frr-k8s pod.
+    on_frr() (
+      ${kubectl('-n', frrK8s.namespace)} "$@" pods -l ${selectorOf(frrK8s)} "--field-selector=spec.nodeName=$node"
+    )
+
+    # replace_speaker deletes the speaker pod, which comes back as MetalLB's. Only Clarion's pod has CLARION_ variables, so a
+    # repeated step leaves the finished nodes alone.
+    replace_speaker() (
+      case $(on_speaker get -o 'jsonpath={..env}') in *CLARION_*)
+        # An initialized pod shows that the node has pulled the images.
+        on_frr wait --for=condition=Initialized --timeout=${WAIT_SECONDS}s
+        && on_speaker delete --timeout=${WAIT_SECONDS}s
+        # If the migration has removed frr-k8s, Clarion got the BFD ports. The restored FRR then needs a restart, because its
+        # BFD daemon has aborted.
+        ${isRemoved(frrK8s) ? `&& on_frr delete --timeout=${WAIT_SECONDS}s` : ''}
+      ;; esac
+    )
+
+    # await_session ROUTER queries FRR directly, because a BGPSessionState can be two minutes old, and older releases of
+    # frr-k8s write none.
+    await_session() (
+      end=$(($(date +%s) + ${WAIT_SECONDS})) &&
+      until
+        answer=$(
+          ${kubectl('-n', frrK8s.namespace)} exec "$(on_frr get -o name)" -c frr --
+            timeout 10 vtysh -c "show bgp vrf all neighbors $1" 2>&1
+        ) &&
+        # The session must have been up for 20 s, so 00:00:00 to 00:00:19 do not count. Routes can come seconds after the
+        # session, and FRR may reset it once if BFD came up first.
+        echo "$answer" | grep 'BGP state = Established' | grep -v 'up for 00:00:[01]';
+      do
+        [ "$(date +%s)" -lt "$end" ] || { echo "$node has no session with $1: $answer"; exit 1; };
+        sleep 2;
+      done
+    )
+
+    # hand_back NODE ROUTER...
+    hand_back() (
+      node=$1 && shift &&
+      replace_speaker &&
+      for router; do await_session "$router" || exit; done
+    )`
 }
 
 /**
