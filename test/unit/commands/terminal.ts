@@ -9,8 +9,10 @@ import { text } from 'node:stream/consumers'
 import type { ApiRequest } from '@clarion/kube'
 import { VERSION } from '@clarion/program'
 import { expect } from '@jest/globals'
+import { assertShellCheckPasses } from '../../../packages/cli/src/commands/plan/migration/testing/shellcheck.ts'
 import { runCommand } from '../../../packages/cli/src/run.ts'
 import { FakeApi } from '../../../packages/diagnosis/src/cluster/testing/fake-api.ts'
+import { copyBlocks } from '../../apiserver/metallb/printed-steps.ts'
 import { SECRET } from './objects.ts'
 
 /** It is wider than the product's pattern, so a command with a new verb fails here. */
@@ -79,6 +81,8 @@ export class Terminal {
       stderr,
     )
     expectSafe(said)
+    if (said.includes('To migrate:'))
+      assertShellCheckPasses([...copyBlocks(said, 'To migrate:'), ...copyBlocks(said, 'To go back:')])
     const writes = this.api.writes.splice(0).sort()
     return this.stabilize([`$ clarion ${line}`, `${said}[exit ${code}]`, ...writes.map((write) => `[${write}]`)].join('\n'))
   }

@@ -8,7 +8,7 @@ import { parse } from 'yaml'
 import { readVersion } from '../migration.ts'
 import { findReleaseFiles } from '../release-files.ts'
 import { compareSets, type SourceChange } from '../source/compare-sets.ts'
-import { listSteps } from '../steps/steps.ts'
+import { listCheckedSteps } from '../testing/shellcheck.ts'
 import { type Comparison, compareInstalled } from './compare-installed.ts'
 import { buildKustomization, buildSnapshot, parseImage, toYaml } from './files.ts'
 import { ROLES, type Role, viewBase, viewInstalled } from './installed.ts'
@@ -64,7 +64,7 @@ const summarize = ({ differences }: Comparison) =>
   differences.map(({ why, severity }) => why + (severity === 'Warning' ? '' : '!')).join(' ')
 const kustomize = (comparison: Comparison) => toYaml(buildKustomization(comparison, files))
 const commandsOf = (comparison: SourceChange) =>
-  listSteps(comparison, { files, hasBgpPeers: false }).steps.flatMap(({ commands }) => commands)
+  listCheckedSteps(comparison, { files, hasBgpPeers: false }).steps.flatMap(({ commands }) => commands)
 
 const withVariable = (variable: PlainObject) => speaker({ main: { env: [GOSSIPS, variable] } })
 const withKeyFrom = (name: string, key: string) =>
@@ -297,7 +297,7 @@ describe('the owner', () => {
 
 describe('the steps', () => {
   const commandsBack = (comparison: SourceChange) =>
-    listSteps(comparison, { files, hasBgpPeers: false }).stepsBack.flatMap(({ commands }) => commands)
+    listCheckedSteps(comparison, { files, hasBgpPeers: false }).stepsBack.flatMap(({ commands }) => commands)
   const ROLLOUT = ['Deployment/controller', 'DaemonSet/speaker'].map((one) => `kubectl -n metallb-system rollout status ${one}`)
 
   test('save MetalLB before they replace it, and overwrite no file', () =>
@@ -333,7 +333,7 @@ describe('the steps', () => {
 })
 
 test('every command goes to the cluster that the plan has read', () => {
-  const { steps, stepsBack } = listSteps(compare(controller(), policy({})), {
+  const { steps, stepsBack } = listCheckedSteps(compare(controller(), policy({})), {
     files,
     hasBgpPeers: false,
     kubeconfig: 'my file',
@@ -365,7 +365,7 @@ test.each<[readonly string[], boolean, string, RegExp]>([
   const publication = { files: 'https://files.example', image: 'published.example/lb', manual: undefined }
   const files = findReleaseFiles(folder, isPublished ? publication : undefined)
   rmSync(folder, { recursive: true })
-  expect(JSON.stringify(listSteps(compare(speaker()), { files, hasBgpPeers: false }))).toMatch(words)
+  expect(JSON.stringify(listCheckedSteps(compare(speaker()), { files, hasBgpPeers: false }))).toMatch(words)
   expect(buildKustomization(compare(), files, 'mirror')).toMatchObject({
     resources: [resource],
     images: [{ newName: 'mirror', ...(paths.length > 0 && { name: 'file.example/lb' }) }],

@@ -7,7 +7,7 @@ import { buildKustomization, toYaml } from '../installed/files.ts'
 import { findMainWorkload, ROLES, type Role, viewBase, viewInstalled } from '../installed/installed.ts'
 import { anyObject, nameOf } from '../installed/objects.ts'
 import { findReleaseFiles } from '../release-files.ts'
-import { listSteps } from '../steps/steps.ts'
+import { listCheckedSteps } from '../testing/shellcheck.ts'
 import { compareSets, type SourceChange } from './compare-sets.ts'
 import { viewHelmRelease } from './helm-release.ts'
 import { readInventory } from './read-inventory.ts'
@@ -77,7 +77,7 @@ function compare(marks: PlainObject, setting: Setting = {}): SourceChange {
 
 const deletionsOf = ({ differences }: SourceChange) => differences.filter(({ why }) => why === 'ObjectsDeleted')
 const commandsOf = (change: SourceChange) =>
-  listSteps(change, { files, hasBgpPeers: false, context: 'edge' })
+  listCheckedSteps(change, { files, hasBgpPeers: false, context: 'edge' })
     .steps.flatMap(({ commands }) => commands)
     .join('\n')
 
@@ -123,14 +123,14 @@ test.each([
   [ARGO, true],
   [FLUX, false],
 ])('the way back deletes the added roles unless the tool prunes them: %j', (marks, deletes) => {
-  const { stepsBack } = listSteps(compare(marks), { files, hasBgpPeers: false })
+  const { stepsBack } = listCheckedSteps(compare(marks), { files, hasBgpPeers: false })
   expect(stepsBack.flatMap((one) => one.commands).some((command) => /delete .*ClusterRole/i.test(command))).toBe(deletes)
 })
 
 test.each([[{}], [HELM], [FLUX], [ARGO]])(
   'the way back leaves what a newer MetalLB may need, and ends with one leave: %j',
   (marks) => {
-    const commands = listSteps(compare(marks), { files, hasBgpPeers: false }).stepsBack.flatMap((one) => one.commands)
+    const commands = listCheckedSteps(compare(marks), { files, hasBgpPeers: false }).stepsBack.flatMap((one) => one.commands)
     expect(commands.at(-1)).toContain('addressclaims.clarion.dev')
     expect(commands.at(-1)).not.toMatch(/metallb\.io|webhook-(cert|service)|excludel2/)
     expect(commands.at(-2)).not.toContain('leave')
@@ -217,7 +217,7 @@ describe('the values of a release', () => {
     const record = { manifest, chart: { values: { metallb: { speaker: pod } } } }
     const change = compare(HELM, { pod, record, objects: [pool(HELM), object('Secret', 'key', HELM)] })
     expect(deletionsOf(change)[0]?.message).toContain('would delete Secret/key if')
-    expect(JSON.stringify(listSteps(change, { files, hasBgpPeers: false }))).toContain(
+    expect(JSON.stringify(listCheckedSteps(change, { files, hasBgpPeers: false }))).toContain(
       'would lose its values, IPAddressPool/lan.',
     )
     expect(commandsOf(change)).toMatch(

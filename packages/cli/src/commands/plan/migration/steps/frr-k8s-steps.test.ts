@@ -8,7 +8,7 @@ import { findReleaseFiles } from '../release-files.ts'
 import { compareSets } from '../source/compare-sets.ts'
 import { readFrrK8s } from '../source/read-frr-k8s.ts'
 import { readInventory } from '../source/read-inventory.ts'
-import { listSteps } from './steps.ts'
+import { listCheckedSteps } from '../testing/shellcheck.ts'
 
 const base = viewBase()
 const PEERS = `---
@@ -67,7 +67,7 @@ async function plan({
   const { facts } = await testCluster(peers + nodeYaml('n1'))
   const connection = { facts, unread: new Map([[hidden, { message: 'forbidden' } as never]]) }
   const { frrK8s, unread } = await readFrrK8s({ request }, compared, inventory, connection)
-  const { steps, stepsBack } = listSteps(compareSets(compared, inventory, ROLES, frrK8s), {
+  const { steps, stepsBack } = listCheckedSteps(compareSets(compared, inventory, ROLES, frrK8s), {
     files: findReleaseFiles(),
     hasBgpPeers: true,
     context: 'edge',
