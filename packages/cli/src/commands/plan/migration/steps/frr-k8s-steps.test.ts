@@ -1,4 +1,5 @@
 /** test/kubernetes runs these steps. The cases here are the installations that it does not have. */
+import { spawnSync } from 'node:child_process'
 import type { ApiRequest } from '@clarion/kube'
 import { expect, test } from '@jest/globals'
 import { nodeYaml, testCluster } from '../../../../../../diagnosis/src/cluster/testing/test-cluster.ts'
@@ -107,4 +108,15 @@ test('without peers there are no such steps, and no permission is missed', async
 
 test.each(['Node', 'Pod'])('%s objects that cannot be read withhold the steps', async (hidden) => {
   expect((await plan({ hidden })).unread).toEqual(["the nodes of frr-k8s' sessions: forbidden"])
+})
+
+test.each([
+  ['Clarion’s speaker is replaced', 'echo CLARION_X', 0, true],
+  ['MetalLB’s speaker is left alone', 'echo METALLB_X', 0, false],
+  ['a speaker that cannot be read ends the step', 'return 1', 1, false],
+])('on the way back, %s', async (_, getSpeaker, status, isDeleted) => {
+  const commands = (await plan()).text.match(/^(\w+\(\) |hand_back ).*/gm) ?? []
+  const kubectl = `kubectl() { case "$*" in *jsonpath*) ${getSpeaker};; *vtysh*) echo 'BGP state = Established';; *) echo "$*";; esac; }`
+  const result = spawnSync('sh', ['-c', [kubectl, ...commands].join(' &&\n')], { encoding: 'utf8', timeout: 10_000 })
+  expect([result.status, /delete .*component=speaker/.test(result.stdout)]).toEqual([status, isDeleted])
 })

@@ -177,7 +177,9 @@ function defineHandBack(frrK8s: FrrK8s, speakers: Pods, { kubectl }: Commands): 
     # replace_speaker deletes the speaker pod, which comes back as MetalLB's. Only Clarion's pod has CLARION_ variables, so a
     # repeated step leaves the finished nodes alone.
     replace_speaker() (
-      case $(on_speaker get -o 'jsonpath={..env}') in *CLARION_*)
+      # The assignment fails if kubectl does. Inside the case, a failure would look like a finished node.
+      variables=$(on_speaker get -o 'jsonpath={..env}') &&
+      case $variables in *CLARION_*)
         # An initialized pod shows that the node has pulled the images.
         on_frr wait --for=condition=Initialized --timeout=${WAIT_SECONDS}s
         && on_speaker delete --timeout=${WAIT_SECONDS}s
