@@ -92,3 +92,22 @@ test('packets with our discriminator count, from any address', () => {
   clock.advance(3_000)
   expect([node.statusOf(AT_NODE).state, router.statusOf(AT_ROUTER).state]).toEqual(['Up', 'Up'])
 })
+
+test.each([
+  ['the address is missing', 'EADDRNOTAVAIL', () => true],
+  ['the random source port is in use', 'EADDRINUSE', (port: number) => port >= 49_152],
+])('no other daemon is blamed if %s', (_, code, fails) => {
+  const { clock, random, openUdp, router } = openPair()
+  let isBroken = true
+  const openOrFail: OpenUdp = (end, port, onPacket) => {
+    if (isBroken && fails(port)) throw Object.assign(new Error('bind'), { code })
+    return openUdp(end, port, onPacket)
+  }
+  const node = new BfdSessions({ clock, random, openUdp: openOrFail, onChange() {}, onDrop() {}, onFailure() {} })
+  node.setWanted([AT_NODE])
+  router.setWanted([AT_ROUTER])
+  expect(node.statusOf(AT_NODE)).toMatchObject({ state: 'Down', reason: 'BfdNoAnswer' })
+  isBroken = false
+  clock.advance(2_000)
+  expect(node.statusOf(AT_NODE).state).toBe('Up')
+})

@@ -29,6 +29,7 @@ export interface BfdPorts extends NeighborPorts {
 
 type Listeners = readonly [singleHop: UdpSocket, multihop: UdpSocket]
 
+const isInUse = (error: unknown): boolean => (error as NodeJS.ErrnoException).code === 'EADDRINUSE'
 const localKey = ({ local, device = '', deviceIndex = 0 }: LocalEnd) => `${local}%${device}#${deviceIndex}`
 export const sessionKey = (ends: Ends): string => `${localKey(ends)} ${ends.remote}`
 
@@ -36,6 +37,8 @@ export class BfdSessions {
   readonly #deps: BfdPorts
   readonly #listeners = new Map<string, Listeners>()
   readonly #neighbors = new Map<string, Neighbor>()
+  /** The local ends, by `localKey`, at which another program had a BFD port at the last try. */
+  readonly #takenEnds = new Set<string>()
   #wanted: ReadonlyMap<string, WantedSession> = new Map()
   #cancelRetry = () => {}
 
@@ -55,6 +58,7 @@ export class BfdSessions {
       this.#neighbors.delete(key)
     }
     this.#updateListeners() // The sockets of a deleted device may block the ports on its replacement, so they are closed first.
+    this.#takenEnds.clear()
     for (const session of this.#wanted.values()) this.#runSession(session)
     this.#updateListeners()
     this.#cancelRetry()
@@ -63,8 +67,9 @@ export class BfdSessions {
   }
 
   statusOf(ends: Ends | undefined): BfdStatus {
-    const key = ends === undefined ? '' : sessionKey(ends)
-    return this.#neighbors.get(key)?.status ?? { ...NOT_RUNNING, reason: this.#wanted.has(key) ? 'BfdPortTaken' : 'BfdNoAnswer' }
+    if (ends === undefined) return { ...NOT_RUNNING, reason: 'BfdNoAnswer' }
+    const reason = this.#takenEnds.has(localKey(ends)) ? 'BfdPortTaken' : 'BfdNoAnswer'
+    return this.#neighbors.get(sessionKey(ends))?.status ?? { ...NOT_RUNNING, reason }
   }
 
   hasHeardOldSession(ends: Ends): boolean {
@@ -120,8 +125,10 @@ export class BfdSessions {
   #bind(end: LocalEnd, port: number, onPacket: (bytes: Uint8Array, from: Ip) => void): UdpSocket | undefined {
     try {
       return this.#deps.openUdp(end, port, onPacket)
-    } catch {
-      return undefined // `statusOf` shows it, and `setWanted` tries again.
+    } catch (error) {
+      // Other failures, such as a missing address or a busy source port, are no sign of another BFD daemon.
+      if (isInUse(error) && port < FIRST_SOURCE_PORT) this.#takenEnds.add(localKey(end))
+      return undefined // `setWanted` tries again.
     }
   }
 

@@ -13,7 +13,7 @@ export function memoryUdp(clock: Clock, passes: (datagram: Datagram) => boolean 
   const bound = new Map<string, Parameters<OpenUdp>[2]>()
   return ({ local }, ownPort, onPacket) => {
     const key = `${local} ${ownPort}`
-    if (bound.has(key)) throw new Error('EADDRINUSE')
+    if (bound.has(key)) throw Object.assign(new Error('bind: address already in use'), { code: 'EADDRINUSE' })
     bound.set(key, onPacket)
     return {
       send(bytes, to, port) {
