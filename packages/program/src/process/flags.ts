@@ -78,7 +78,7 @@ export function parseFlags<F extends Readonly<Record<string, Flag<unknown>>>>(
     command.addOption(new Option(`--${name} ${flag.parse === boolean ? '[value]' : '<value>'}`, flag.about))
   }
   try {
-    command.parse(argv.map(withTwoDashes), { from: 'user' })
+    command.parse(withTwoDashes(argv, command), { from: 'user' })
   } catch (error) {
     if (!(error instanceof CommanderError)) throw error
     const output = printed.join('').trim()
@@ -87,8 +87,15 @@ export function parseFlags<F extends Readonly<Record<string, Flag<unknown>>>>(
   return resolveValues(program, flags, command.opts(), env)
 }
 
-/** Go's flag package accepts one dash instead of two. */
-const withTwoDashes = (arg: string): string => (/^-[a-z][a-z0-9-]+(=|$)/.test(arg) ? `-${arg}` : arg)
+/** Turns `-name` into `--name`, because Go's flag package accepts both. A flag's value stays as it is, even if it has a dash. */
+function withTwoDashes(argv: readonly string[], { options }: Command): readonly string[] {
+  let isValue = false
+  return argv.map((arg) => {
+    const word = !isValue && /^-[a-z][a-z0-9-]+(=|$)/.test(arg) ? `-${arg}` : arg
+    isValue = !isValue && options.some(({ long, required }) => required && long === word)
+    return word
+  })
+}
 
 const toCamelCase = (name: string): string => name.replace(/-([a-z0-9])/g, (_, c: string) => c.toUpperCase())
 
