@@ -1,4 +1,4 @@
-import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises'
+import { mkdtemp, readdir, readFile, rm, symlink, writeFile } from 'node:fs/promises'
 import { hostname, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals'
@@ -38,6 +38,12 @@ describe('the lock of a writer', () => {
   test('with invalid content is taken over', async () => {
     await writeFile(path, '\0\0')
     expect(await (await takeLock(directory)).isHeld()).toBe(true)
+  })
+
+  test('that is a dangling link is refused', async () => {
+    await symlink(join(directory, 'nowhere'), path)
+    await expect(takeLock(directory)).rejects.toThrow(`${path} is a symbolic link that leads nowhere; remove it`)
+    expect(await readdir(directory)).toEqual(['lock'])
   })
 
   test('of another machine is left alone', async () => {

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto'
-import { link, mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises'
+import { link, lstat, mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises'
 import { hostname } from 'node:os'
 import { dirname, join } from 'node:path'
 import { codeOf, isAbsence, StartRefused } from '@clarion/program/error-of'
@@ -35,7 +35,7 @@ export async function takeLock(directory: string): Promise<Lock> {
   try {
     let takenFrom: number | undefined
     while (!(await tryLink(candidatePath, path))) {
-      const text = await readIfExists(path)
+      const text = await readLockInTheWay(path)
       if (text === undefined) continue // The holder has just released it.
       const holder = parseHolder(text)
       await refuseIfAlive(holder, path)
@@ -64,7 +64,7 @@ export async function takeLock(directory: string): Promise<Lock> {
 export async function replaceDead(path: string, deadText: string, candidatePath: string): Promise<boolean> {
   const takeoverLock = join(dirname(path), `.lock.${createHash('sha256').update(deadText).digest('hex').slice(0, 16)}.taking`)
   if (!(await tryLink(candidatePath, takeoverLock))) {
-    const text = await readIfExists(takeoverLock)
+    const text = await readLockInTheWay(takeoverLock)
     if (text === undefined) return false
     await refuseIfAlive(parseHolder(text), takeoverLock)
     throw new LockedError(`a process died while it took ${path} over; remove ${takeoverLock}`)
@@ -101,6 +101,18 @@ async function refuseIfAlive(holder: Holder | undefined, path: string): Promise<
   if ((await processStartOf(holder.pid)) === holder.started) {
     throw new LockedError(`process ${holder.pid} writes here already (${path}); stop it first`)
   }
+}
+
+/**
+ * Reads the file that has made `tryLink` fail, or returns undefined if it has gone since. A dangling symbolic link also reads as
+ * gone, but would fail every further try, so it is refused.
+ */
+async function readLockInTheWay(path: string): Promise<string | undefined> {
+  const text = await readIfExists(path)
+  if (text !== undefined) return text
+  const entry = await lstat(path).catch(() => undefined)
+  if (entry?.isSymbolicLink()) throw new LockedError(`${path} is a symbolic link that leads nowhere; remove it`)
+  return undefined
 }
 
 async function readIfExists(path: string): Promise<string | undefined> {
