@@ -90,7 +90,10 @@ test('a read asks for gzip, and the first answer after an outage is reported', a
 })
 
 /** The server answers 429 while `isBusy`. Each pause passes at once, and the ten seconds of a write never do. */
-async function atBusyServer(isBusy: () => boolean, act: (client: ApiClient, now: () => number) => Promise<void>): Promise<void> {
+async function atBusyServer(
+  isBusy: () => boolean,
+  act: (client: ApiClient, now: () => number, idle: (ms: number) => void) => Promise<void>,
+): Promise<void> {
   let now = 0
   const server = createServer((_, answer) => {
     answer.writeHead(isBusy() ? 429 : 200, { 'retry-after': '1' }).end('{}')
@@ -103,7 +106,13 @@ async function atBusyServer(isBusy: () => boolean, act: (client: ApiClient, now:
   }
   const client = await clientOf(server, { waitsIfBusy: true, clock: { ...virtualClock(), now: () => now, after } })
   try {
-    await act(client, () => now)
+    await act(
+      client,
+      () => now,
+      (ms) => {
+        now += ms
+      },
+    )
   } finally {
     client.close()
     server.close()
@@ -117,6 +126,19 @@ test.each(['GET', 'POST'] as const)('a command repeats a %s that gets a 429', as
     async (client, now) => {
       expect(await client.request({ method, path: '/' })).toMatchObject({ ok: true })
       expect(now()).toBeGreaterThanOrEqual(3_000)
+    },
+  )
+})
+
+test('a 429 is retried again long after a command has given up', async () => {
+  let refusals = Infinity
+  await atBusyServer(
+    () => refusals-- > 0,
+    async (client, _, idle) => {
+      expect(await client.request({ method: 'GET', path: '/' })).toMatchObject({ status: 429 })
+      idle(60_000)
+      refusals = 1
+      expect(await client.request({ method: 'GET', path: '/' })).toMatchObject({ ok: true })
     },
   )
 })

@@ -78,8 +78,8 @@ export class ApiClient {
   #window = FIRST_WINDOW
   /** Writes wait until this time of `#clock`, because of a Retry-After. */
   #writesPausedUntil = 0
-  /** When the current series of 429 responses began. */
-  #busySince: number | undefined
+  /** The times of the first and the latest 429 in the current series. Any other response ends it, and so does a long pause. */
+  #busy: { readonly since: number; readonly latest: number } | undefined
 
   constructor(options: ClientOptions, shared?: ApiTransport) {
     const { clock, wallNow } = options
@@ -135,14 +135,16 @@ export class ApiClient {
     let answer = await this.#enqueue(request)
     const requestDeadline = this.#clock.now() + Math.min(MAX_BUSY_MS, request.within?.() ?? MAX_BUSY_MS)
     for (let tries = 1; !answer.ok && answer.status === 429 && !this.#closing.signal.aborted; tries++) {
-      this.#busySince ??= this.#clock.now()
-      const until = Math.min(requestDeadline, this.#busySince + MAX_BUSY_MS)
+      const now = this.#clock.now()
+      const since = this.#busy !== undefined && now - this.#busy.latest <= MAX_BUSY_MS ? this.#busy.since : now
+      this.#busy = { since, latest: now }
+      const until = Math.min(requestDeadline, since + MAX_BUSY_MS)
       const ms = backoffMs(tries, BUSY_BACKOFF, Math.random, answer.retryAfter)
-      if (this.#clock.now() + ms > until) return { ...answer, message: `the server stays too busy (${answer.message})` }
+      if (now + ms > until) return { ...answer, message: `the server stays too busy (${answer.message})` }
       await pause(ms, this.#clock, this.#closing.signal)
       answer = await this.#enqueue(request)
     }
-    this.#busySince = undefined
+    this.#busy = undefined
     return answer
   }
 
