@@ -189,3 +189,16 @@ test.each([
   const attempts = listAttempts({ sample: { trials: [trial], others: [] } }, [{ ...finding, kind: 'connect', causes }])
   expect(attempts).toMatchObject([{ place, remedy: 'repair the cause', verdict: { outcome: 'Fails' } }])
 })
+
+test.each<[string, Share, Trial['ports'], RegExp]>([
+  ['no port works', all('timed out'), [], /ask an administrator/],
+  ['another port works', all('timed out'), REACHED.ports, /from a node, connect/],
+  ['the port works sometimes', of12(5), [], /from a node, connect/],
+])('the advice names no node if its address is unknown, and %s', (_, share, otherPorts, expected) => {
+  const failure = { ...DROPPED, ...share, atNodePort: undefined }
+  const ports = [{ port: 80, ...share }, ...otherPorts]
+  const trial = { ...REACHED, ...OTHER_SUBNET, inSubnet: false, node: undefined, reachesNode: false, failure, ports }
+  const { message, remedy } = classifyTrial(trial)
+  expect(`${message} ${remedy}`).not.toContain('undefined')
+  expect(remedy).toMatch(expected)
+})

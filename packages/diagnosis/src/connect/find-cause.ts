@@ -129,7 +129,7 @@ function adviseOnNetworkPath(trial: Trial, failure: Failure): string {
 
 /** Returns the next step for a fault between a node and the pods. */
 function adviseOnNode({ vantage, node, service }: Trial, failure: Failure): string {
-  const name = vantage === 'outside' ? (failure.comparison?.failing[0] ?? node?.name) : 'this node'
+  const name = vantage === 'outside' ? (failure.comparison?.failing[0] ?? node?.name ?? 'a node') : 'this node'
   const worksSometimes = [failure, failure.atNodePort ?? failure].some(isErratic)
   if (service.onlyLocalEndpoints && service.healthCheckNodePort !== undefined && !worksSometimes)
     return `on ${name}, ask the service proxy whether it knows a local pod: curl --max-time 5 localhost:${service.healthCheckNodePort}/healthz. ${READ_RESULT}`
