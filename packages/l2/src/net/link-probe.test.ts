@@ -181,6 +181,27 @@ test('a link without an address asks its gateway from the dummy address, but nev
   expect(asked).toEqual(['192.0.0.8 asks ff:ff:ff:ff:ff:ff for 192.0.2.1'])
 })
 
+test('a link that has lost its IPv6 address sends no solicitation, because the dummy address is IPv4', () => {
+  const link = { ...eth0, addresses: [...eth0.addresses, { ip: ip('fe80::11'), prefixLength: 64 }], gateways: [ip('fe80::1')] }
+  const { clock, wire, probe } = lan(link)
+  const node = aLink({ index: 9, mac: mac('02:00:00:00:00:06') })
+  const port = wire.attach(node)
+  let frames = 0
+  const socket = port.open(port.link, { etherType: 0x86dd, onFrame: () => void frames++, onDrop() {}, onClosed() {} })
+  socket.join(solicitedNodeGroup(ip('fe80::1')).mac)
+  const countSolicitations = () => {
+    frames = 0
+    probe.askGateway(2)
+    probe.askNode(2, ip('fe80::12'), node.mac)
+    probe.testSwitch(2, 'anonymous', ip('fe80::12'), node.mac)
+    clock.advance(1)
+    return frames
+  }
+  expect(countSolicitations()).toBe(2)
+  probe.setLinks([{ ...link, addresses: eth0.addresses }])
+  expect(countSolicitations()).toBe(0)
+})
+
 test('a link without an address counts only answers to the dummy address, and remembers them through a silence', () => {
   const { told, router, probe, look } = lan({ ...eth0, addresses: [] })
   router.answersTo = ip('192.0.2.128')
