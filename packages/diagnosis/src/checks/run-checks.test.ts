@@ -1,6 +1,14 @@
 /** The rows find what a test prescribes, as the rows of new checks might. */
 import { afterEach, describe, expect, jest, test } from '@jest/globals'
-import { AT, endpointsYaml, nodeYaml, poolYaml, serviceYaml, testCluster } from '../cluster/testing/test-cluster.ts'
+import {
+  AT,
+  advertisementYaml,
+  endpointsYaml,
+  nodeYaml,
+  poolYaml,
+  serviceYaml,
+  testCluster,
+} from '../cluster/testing/test-cluster.ts'
 import { gatherEvidence } from '../evidence/evidence.ts'
 import { explainService } from '../explain/explain-service.ts'
 import { evaluateInstallation } from '../verdict.ts'
@@ -30,6 +38,19 @@ describe('the table of checks', () => {
       { check: 'owners' },
       { check: 'connect' },
     ])
+  })
+
+  test.each([
+    ['NoMatchingAdvertisement', 'NoEndpoints', ['mistake', 'unserved']],
+    ['NoEndpoints', 'NoMatchingAdvertisement', ['unserved', 'mistake']],
+  ])('two IPs that are down, by %s and by %s, are each traced to their root', async (first, second, roots) => {
+    const misspelt = advertisementYaml('six', 'ipAddressPools: [lna]')
+    const cluster = await testCluster(poolYaml('lan', `${IP}/30`) + serviceYaml('web', { ip: IP }) + misspelt)
+    const unserved = [first, second].map((why): Finding => ({ ...problem(why, 'mend it'), name: 'shop/web', why }))
+    jest.spyOn(CHECKS.unserved, 'find').mockReturnValue(unserved)
+    prescribe('connect', 'shop/web')
+    const findings = runChecks(await gatherEvidence(cluster, { states: [], silent: [] }))
+    expect(findings.find(({ kind }) => kind === 'connect')?.causes.map(({ kind }) => kind)).toEqual(roots)
   })
 
   test('a lost node comes first, equal findings share a line that names them, and each problem counts', async () => {

@@ -19,7 +19,7 @@ import { CHECKS, type CheckKind } from './table.ts'
 /** A finding, with the row of table.ts that produced it (`kind`) and its causes. */
 export interface CheckFinding extends Finding {
   readonly kind: CheckKind
-  /** The problems that explain this finding. The first one is a root: it has no cause itself. */
+  /** The root problems that explain this finding. They have no cause themselves. It is printed under the first. */
   readonly causes: readonly CheckFinding[]
 }
 
@@ -87,8 +87,9 @@ function findCauses(
     const subjects = explains(finding, evidence)
     if (!subjects) continue
     const causes = subjects === true ? earlierProblems.all : subjects.flatMap((name) => earlierProblems.byName.get(name) ?? [])
-    // A finding is printed under its first cause. If that has causes itself, they count instead, so that the first is a root.
-    if (causes[0] !== undefined) return causes[0].causes.length > 0 ? causes[0].causes : causes
+    // A cause that has causes itself is replaced by them, so that only roots remain.
+    const roots = new Set(causes.flatMap((cause) => (cause.causes.length > 0 ? cause.causes : cause)))
+    if (roots.size > 0) return [...roots]
   }
   return []
 }
