@@ -26,7 +26,7 @@ const SPEAKER_RESTART_MS = 30_000
 /** The component that has not been ready since the node booted. */
 type BootWait = 'WaitsForCNIAgent' | 'WaitsForProxy'
 
-/** A health problem of this node, and its consequence. Only `RanksLast` moves addresses. */
+/** A health problem of this node, and its consequence. No effect but `RanksLast` can move addresses. */
 export interface HealthVerdict {
   readonly reason: CheckPolicy['reason'] | BootWait | 'Isolated'
   /** `NoBetterNode`: the addresses stay because no healthier node is heard. `ReportOnly`: this problem moves none, or not yet. */

@@ -10,7 +10,7 @@
  *     it is overdue, but its kernel runs    either    true    true      0, which no overdue heartbeat can have
  *     its kernel has answered our probe     false     false   false     of that answer
  *
- * The last kind is a second report on the same member. It follows the first, because speakers before 0.6 read only the first.
+ * The last kind follows any other report on the same member, because speakers before 0.6 read only the first.
  */
 import { MAX_REPORTS } from '../wire/codec.ts'
 import type { Heartbeat, MemberReport } from '../wire/heartbeat.ts'

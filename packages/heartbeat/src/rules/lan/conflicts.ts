@@ -7,7 +7,7 @@
  *     is that of our gateway                             before we answer, and then every 5 s
  *     is new, or its last owner has yielded it           before we answer
  *     has been answered for by a speaker before          5 s after we have begun to answer
- *     turns out to have a conflict                       every 5 s, until the machine has missed two probes
+ *     turns out to have a conflict                       every 5 s, and sooner after a miss. Two misses end the conflict
  *
  * Beside a speaker without heartbeats (`knowsSpeakers` is false), any answer could be that speaker's. Only the first row then finds conflicts.
  * All probes and withholdings of this file have the scope `all`, which means all links.
