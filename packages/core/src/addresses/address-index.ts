@@ -133,8 +133,8 @@ export class AddressIndex {
   }
 
   /**
-   * Makes the "hidden" addresses usable again, which were avoided because their claims could not be read (`noteUndone`). Plan all Services
-   * afterwards. O(addresses in use)
+   * Makes the "hidden" addresses usable again, which were avoided because the watch had not delivered their claims (`noteUndone`). Plan
+   * all Services afterwards. O(addresses in use)
    */
   forgetHidden(): void {
     for (const [ip, { hidden }] of this.#records.entries()) if (hidden) this.#records.change(ip, { hidden: false })

@@ -5,7 +5,7 @@
  *     assign    the usual case: the Service gets, keeps, loses or is refused an IP   are replaced
  *     let go    it is deleted, or its changes are withheld                           become free
  *     wait      the pools are unknown, or a claim from a backup must go first        stay
- *     ignore    it is no LoadBalancer of our class                                   are dropped
+ *     ignore    it is not ours, and nothing is left to clean up                      are dropped, and wake no waiting Service
  *
  * After a restore from a backup, a claim still lists Services that may not exist yet. Those are its "awaited holders" (restore.ts).
  */

@@ -3,8 +3,8 @@
  *
  *     depth            ports                  connections to a port     for a port that fails
  *     one connection   the most telling one   one                       nothing more
- *     each port        the lowest MAX_PORTS   one                       its node port on one node
- *     each node        the lowest MAX_PORTS   enough to reach each pod  its node port, also on other nodes
+ *     each port        the first MAX_PORTS    one                       its node port on one node
+ *     each node        the first MAX_PORTS    enough to reach each pod  its node port, also on other nodes
  *
  * Some servers, such as SSH and mail, ban a client that connects without logging in (`mayBanClients`). Such a port is tried only for a
  * Service of the sample at the depth `each node`. It then gets one connection, and at most one more to its node port. sweep.ts sends it no

@@ -33,7 +33,7 @@ export interface IgnoredRequest {
 
 /** The announcements of all links. `now` is in milliseconds, and must never go back. */
 export interface AnnouncementSchedule {
-  /** Starts announcing the address, or starts again from the first round. An address that waits for its first frame keeps its place. */
+  /** Starts announcing the address, or starts again from the first round. An address that is already in the right queue keeps its place. */
   start(link: string, address: Ip): void
   /** Like `start`, for an address that clients should know already. Its first frame may wait for the port's budget. */
   remind(link: string, address: Ip): void

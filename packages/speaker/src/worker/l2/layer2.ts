@@ -66,7 +66,7 @@ export class Layer2 implements Announcer<Layer2Message> {
   /** The number of addresses that the table will have when all its pieces have arrived. */
   #finalTableSize = 0
 
-  /** Each part gets those above it. What it tells a part below it goes through a callback, which runs only with a later frame or timer. */
+  /** Each part gets those above it. What it tells a part below it goes through a callback, which never runs during construction. */
   constructor(options: WorkerOptions, deps: Layer2Deps, make = { createGossip, createResponder }) {
     const { node, heartbeats: timing } = options
     const { clock, random, report } = deps

@@ -2,8 +2,8 @@
  * Runs the rules of @clarion/heartbeat on one timer, and performs their effects. The rules send nothing themselves: `Failover` returns its
  * effects from each event, and `Lan` queues its own.
  *
- * election.ts passes an event to the rules, and then calls `run`. Only a batch of heartbeats uses the two halves of that separately:
- * `perform` after each one, and `scheduleTick` after the last.
+ * election.ts passes an event to the rules, and then calls `run`, which is always correct. Received frames are frequent, so they call only
+ * the half that they need: `perform` if the rules return effects, and `scheduleTick` if a deadline may have moved.
  */
 import type { Failover, HeartbeatEffect, Lan, Probe } from '@clarion/heartbeat'
 import type { Ip } from '@clarion/inet'
