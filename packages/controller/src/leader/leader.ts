@@ -58,7 +58,7 @@ export interface Leader {
   stop(settled: () => Promise<boolean>): Promise<void>
 }
 
-/** What the other parts need of the election. Those that write from the watch cache get it through fresh-lead.ts. */
+/** The election, as the other parts see it. Those that write from the watch cache get it through fresh-lead.ts. */
 export type Election = Pick<Leader, 'leads' | 'onChange' | 'term' | 'onRestored'>
 
 export function startLeader({

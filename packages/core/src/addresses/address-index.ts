@@ -76,7 +76,7 @@ export class AddressIndex {
   readonly restores = new Restores(this.#records, this.#claimsByHolder)
   /** The LoadBalancer Services of our class. */
   readonly #services = new Map<ServiceKey, ServiceView>()
-  /** What the quotas need to know of a Service that changes its address (moves.ts). */
+  /** The quotas need to know this of a Service that changes its address (moves.ts). */
   readonly uses: Uses = {
     records: this.#records,
     givenTo: (key) => [

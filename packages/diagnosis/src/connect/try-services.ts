@@ -43,7 +43,7 @@ interface TrialContext {
   readonly onProgress?: OnProgress | undefined
 }
 
-/** What the trials of one `tryServices` have in common. */
+/** The trials of one `tryServices` share these values. */
 interface Run extends TrialContext, Pick<Trial, 'own' | 'vantage'> {
   readonly facts: ClusterConnection['facts']
   /** Lists objects at the API server. */

@@ -1,5 +1,5 @@
 /**
- * What we know about the kernel of a node whose speaker has fallen silent. A kernel answers ARP and NDP for the node's own address, and
+ * Tracks the kernel of a node whose speaker has fallen silent. A kernel answers ARP and NDP for the node's own address, and
  * forwards traffic, without the speaker. So while it answers our probes, there is no reason to move connections.
  *
  *     not watched ──► probed ──an answer──► answers
@@ -38,7 +38,7 @@ export class Kernel {
   answeredAt = LONG_AGO
   /** The number of our probes since the last answer. */
   unanswered = 0
-  /** Who got the last answer. That speaker reports it in a heartbeat, and sends the next probe. */
+  /** The speaker that got the last answer. It reports it in a heartbeat, and sends the next probe. */
   prober: 'We' | 'Another' = 'We'
   readonly #speaker: Speaker
 
