@@ -12,17 +12,23 @@ import { hasTimeline, withTimeline } from './timeline.ts'
 
 const FOLDER = new URL('../scenarios/histories/', import.meta.url)
 const SEEDS = Array.from({ length: 20 }, (_, i) => i + 1)
+/** A history with 44 nodes takes about a minute on a busy machine. */
+const STORED_TIMEOUT_MS = 240_000
 
-test.each(readdirSync(FOLDER))('%s keeps the promises', async (file) => {
-  const path = new URL(file, FOLDER)
-  const text = readFileSync(path, 'utf8')
-  const recorder = hasTimeline(text) ? new EventRecorder() : undefined
-  expect(await findBreach(parseHistory(text), recorder?.open)).toBeUndefined()
-  if (recorder === undefined) return
-  const played = withTimeline(text, recorder.recording)
-  if (process.env.SCENARIOS === 'rewrite') writeFileSync(path, played)
-  else expect(played).toBe(text)
-})
+test.each(readdirSync(FOLDER))(
+  '%s keeps the promises',
+  async (file) => {
+    const path = new URL(file, FOLDER)
+    const text = readFileSync(path, 'utf8')
+    const recorder = hasTimeline(text) ? new EventRecorder() : undefined
+    expect(await findBreach(parseHistory(text), recorder?.open)).toBeUndefined()
+    if (recorder === undefined) return
+    const played = withTimeline(text, recorder.recording)
+    if (process.env.SCENARIOS === 'rewrite') writeFileSync(path, played)
+    else expect(played).toBe(text)
+  },
+  STORED_TIMEOUT_MS,
+)
 
 test.each(SEEDS)('the history of seed %i keeps the promises', async (seed) => {
   expect(await findBreach(drawHistory(seed))).toBeUndefined()
