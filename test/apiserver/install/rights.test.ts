@@ -66,11 +66,14 @@ describe('the programs with the roles, environment and pods of the manifest', {
     await controller.log.message('config loaded', { within: READY_MS })
   }
   const l2Statuses = async () => listOf(await lane.admin('GET', `${METALLB_AT}/servicel2statuses`))
-  /** Only this node has a status, by an existing pod. */
+  /** Only this node has a status, which it has written itself. That of a stand-in names the same node. */
   const answeredBy = (node: Host) =>
     eventually(`${node.name} to be said to answer`, async () => {
-      const nodes = (await l2Statuses()).map((one) => textAt(one, 'status', 'node'))
-      return isDeepStrictEqual(nodes, [node.name])
+      const named = (await l2Statuses()).map((one) => [
+        textAt(one, 'status', 'node'),
+        textAt(one, 'metadata', 'labels', 'metallb.io/node'),
+      ])
+      return isDeepStrictEqual(named, [[node.name, node.name]])
     })
   const owner = (): Host => electionOrder(lan, ADDRESS)[0] ?? lan.node('n1')
   const heir = (): Host => electionOrder(lan, ADDRESS)[1] ?? lan.node('n2')
