@@ -1,6 +1,7 @@
 /** The moments at which an address moves: which node stops when, and which starts only then. */
 
 import type { TableEntry } from '@clarion/core'
+import type { Heartbeat } from '@clarion/heartbeat'
 import { type Ip, type Mac, parseIp, parseMac } from '@clarion/inet'
 import type { Responder, ResponderOptions } from '@clarion/l2'
 import { memoryHost } from '@clarion/link/net'
@@ -50,6 +51,7 @@ function stage(heartbeats?: HeartbeatOptions, { hasGossip = true } = {}) {
   const clock = virtualClock()
   const did: string[] = []
   const reports: FromWorker[] = []
+  const sent: Heartbeat[] = []
   const table = new Map<Ip, readonly string[]>()
   /** The other machines that answer a probe, each with our link. */
   const strangers = new Map<Ip, ReadonlyMap<Mac, string>>()
@@ -114,7 +116,8 @@ function stage(heartbeats?: HeartbeatOptions, { hasGossip = true } = {}) {
     { node: 'a', gossip: hasGossip ? ({} as GossipOptions) : undefined, exclude: [], heartbeats, refreshMs: 0 },
     {
       ...memoryHost([]),
-      openHeartbeats: () => ({ send() {}, drain() {}, kernelDrops: () => 0, close() {} }) as never,
+      openHeartbeats: () =>
+        ({ send: (heartbeat: Heartbeat) => sent.push(heartbeat), drain() {}, kernelDrops: () => 0, close() {} }) as never,
       transport: undefined,
       clock,
       random: () => 0.5,
@@ -154,6 +157,7 @@ function stage(heartbeats?: HeartbeatOptions, { hasGossip = true } = {}) {
     wire,
     gossip,
     reports,
+    sent,
     carrier,
     link,
     table,
@@ -405,6 +409,16 @@ test('a successor that is never heard is waited for no longer than a second', as
   clock.advance(1)
   await rest()
   expect(did()).toEqual(['close', 'shut down'])
+})
+
+test('after SIGTERM to a pod that does not terminate, a change of the pods does not take the leave back', async () => {
+  const { clock, fast, sent, serving } = stage(UNHEARD)
+  await serving()
+  await clock.pass(5_000)
+  void fast.leave()
+  fast.handle({ type: 'pods', nodes: new Map(Object.entries({ a: false, b: true })) })
+  await clock.pass(300)
+  expect(sent.at(-1)).toMatchObject({ leaving: true })
 })
 
 test('the only candidate has no successor to wait for', async () => {

@@ -167,8 +167,9 @@ export class Layer2 implements Announcer<Layer2Message> {
         break
       case 'pods':
         this.#speakers.setPods(message.nodes)
-        // This speaker counts as leaving once its pod terminates, because others may take over before SIGTERM arrives.
-        this.#election.setSpeaker({ leaving: this.#speakers.pods.isReplaced() })
+        // This speaker counts as leaving once its pod terminates, because others may take over before SIGTERM arrives. A failed liveness
+        // probe sends SIGTERM to a pod that does not terminate.
+        this.#election.setSpeaker({ leaving: this.#speakers.pods.isReplaced() || this.#lifecycle.phase === 'leaving' })
         if (this.#speakers.hasGossip) this.#election.reviewRivals()
         else this.#election.applyMembers({ because: 'PodsChanged' })
     }
