@@ -3,9 +3,8 @@
  *
  *     kind      when                                                                 its planned addresses
  *     assign    the usual case: the Service gets, keeps, loses or is refused an IP   are replaced
- *     let go    it is deleted, or its changes are withheld                           become free
+ *     let go    it is deleted or not ours, or its changes are withheld               become free
  *     wait      the pools are unknown, or a claim from a backup must go first        stay
- *     ignore    it is not ours, and nothing is left to clean up                      are dropped, and wake no waiting Service
  *
  * After a restore from a backup, a claim still lists Services that may not exist yet. Those are its "awaited holders" (restore.ts).
  */
@@ -68,7 +67,7 @@ interface Assignment extends CommonPlan {
   readonly planned: readonly Ip[]
 }
 
-export type ServicePlan = Assignment | (CommonPlan & { readonly kind: 'let go' | 'wait' | 'ignore' })
+export type ServicePlan = Assignment | (CommonPlan & { readonly kind: 'let go' | 'wait' })
 
 const NO_WRITES = { effects: [], standingEvents: [], freesByWrites: false } as const
 
@@ -158,7 +157,7 @@ function planForeign(service: ServiceView, facts: AllocationFacts): ServicePlan 
   const predecessor = planGone(service.key, facts, service)
   if (predecessor.effects.length > 0) return predecessor
   const why = service.isLoadBalancer ? 'OtherClass' : 'NotLoadBalancer'
-  return { kind: 'ignore', decision: { decision: 'NotOurs', why }, ...NO_WRITES, waitsFor: 'Nothing' }
+  return { kind: 'let go', decision: { decision: 'NotOurs', why }, ...NO_WRITES, waitsFor: 'Nothing' }
 }
 
 function mayRemove({ holder, until }: Obstacle, { services, index }: AllocationFacts): boolean {

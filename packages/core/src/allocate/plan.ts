@@ -100,11 +100,8 @@ function recordInIndex(key: ServiceKey, servicePlan: ServicePlan, { index, now }
       return { effects: areEventsNew ? [...effects, ...standingEvents] : effects, freesByWrites, freesAtOnce: false }
     }
     case 'let go':
-    case 'ignore': {
       index.noteDecided(key, undefined, waitsFor)
-      const freesPlanned = index.notePlanned(key, [])
-      return { effects, freesByWrites, freesAtOnce: freesPlanned && servicePlan.kind === 'let go' }
-    }
+      return { effects, freesByWrites, freesAtOnce: index.notePlanned(key, []) }
   }
 }
 

@@ -21,6 +21,7 @@ function stage(services: readonly ServiceView[], holders: readonly ServiceView[]
   const intents: Intent[] = []
   return {
     index,
+    services: facts.services,
     intents,
     run: (withhold: Withheld | undefined, ...keys: readonly string[]) =>
       plan(
@@ -78,4 +79,12 @@ test('an address that was planned for it is free for others', () => {
   expect(index.isGiven(ip('198.51.100.0'), old.key)).toBe(true)
   run(NO, old.key)
   expect(run(undefined, young.key).decisions.get(young.key)).toMatchObject({ decision: 'Granted', ips: ['198.51.100.0'] })
+})
+
+test('a Service that becomes a ClusterIP before its claim is written wakes those that wait for its address', () => {
+  const web = service({ name: 'web' })
+  const { run, services } = stage([web], [])
+  expect(run(undefined, web.key).freesAtOnce).toBe(false)
+  services.set(web.key, { ...web, isLoadBalancer: false })
+  expect(run(undefined, web.key).freesAtOnce).toBe(true)
 })
