@@ -11,6 +11,7 @@ import { eventually } from '@clarion/lab/machine/eventually'
 import { openLifetime } from '@clarion/lab/machine/lifetime'
 import type { LogLine } from '@clarion/lab/machine/log-lines'
 import { faultsOf } from '@clarion/lab/network/faults'
+import { textAt } from '../../packages/kinds/src/plain.ts'
 import { CLAIMS_AT, METALLB_AT } from '../../test/apiserver/support/lane.ts'
 import { measuredOn } from '../results/measured-on.ts'
 import { saveIfAsked } from '../results/save.ts'
@@ -25,6 +26,7 @@ const [SERVICES, NODES, LINKS] = [20_000, 500, 5_000]
 const WARM_UP = { services: 200, nodes: 2, linkGroups: 12 }
 const ROTATES_IN = [1, 3]
 const FAILOVERS = 3
+const FAILBACK_WITHIN_MS = 180_000
 const CONNECTIONS_PER_SECOND = 10
 const NODES_AT_ONCE = 3
 const CALL_WEBHOOK_MS = 2_000
@@ -79,7 +81,7 @@ class Year {
     const quarter = { services: share(SERVICES), nodes: share(NODES), linkGroups: share(LINKS / LINKS_AT_ONCE) }
     setInterval(() => this.#say(this.#describeProgress()), PROGRESS_MS).unref()
     await this.#services.createFixed()
-    await this.#step('failover at the start', () => this.#measureFailover('start'))
+    await this.#step('failover at the start, and failback', () => this.#failOverAndBack())
     this.#logMarks = [controller, ...speakers].map(({ program }) => program.log.mark())
     const client = await startConnections(
       lan.client,
@@ -188,6 +190,18 @@ class Year {
     await eventually('the objects of deleted Services are gone', isTidy).catch(() => {}) // The sample shows what is left.
     samples.push(await takeSample(this.#site).catch(() => takeSample(this.#site)))
     console.log(renderSamples(samples))
+  }
+
+  /** A failback breaks open connections, so the client may start only when the fixed IP is back on its first node. */
+  async #failOverAndBack(): Promise<void> {
+    const readOwners = async (): Promise<string> => {
+      const statuses = listAt(await this.#site.admin.send('GET', `${METALLB_AT}/servicel2statuses`), 'items')
+      return statuses.map((status) => textAt(status, 'status', 'node')).join()
+    }
+    await eventually('a node announces the fixed IP', async () => (await readOwners()) !== '')
+    const firstOwner = await readOwners()
+    await this.#measureFailover('start')
+    await eventually(`the fixed IP is back on ${firstOwner}`, async () => (await readOwners()) === firstOwner, FAILBACK_WITHIN_MS)
   }
 
   async #measureFailover(when: 'start' | 'end'): Promise<void> {

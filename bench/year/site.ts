@@ -58,6 +58,7 @@ export interface Site {
   readonly lan: Lan
   readonly router: Router
   readonly gossipSecret: Uint8Array
+  readonly webhookPort: number
   readonly controller: Subject
   readonly speakers: readonly Subject[]
 }
@@ -121,7 +122,7 @@ export async function openSite(lifetime: Lifetime): Promise<Site> {
   for (const { program } of speakers) await program.log.message('joined', READY)
   await eventually('BFD is up', async () => router.bfdUp() === speakers.length, READY.within)
   const subject = { program: controller, threads: ['main'], host: undefined, stateFolder: undefined }
-  return { lifetime, server, admin, accounts, lan, router, gossipSecret, controller: subject, speakers }
+  return { lifetime, server, admin, accounts, lan, router, gossipSecret, webhookPort: port, controller: subject, speakers }
 }
 
 /** Plugs this namespace into the LAN, and leads the Service `kubernetes` to the API server on its loopback address. */
