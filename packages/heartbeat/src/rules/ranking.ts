@@ -82,16 +82,19 @@ export const networkPenaltyOf = ({ address }: AddressCandidates, { isolated, lac
 export function listBetterLinks(contest: Contest, candidates = contest.entry.candidates): readonly LinkMember[] {
   const { me, link } = contest
   const myTier = tierOf(contest, me)
-  const myPosition = candidates.includes(me.node) ? candidates.indexOf(me.node) : candidates.length
-  // No later candidate can beat the best tier, and there may be a thousand.
-  const considered = myTier === 0 ? candidates.slice(0, myPosition + 1) : candidates
-  return considered.flatMap((node, position) =>
-    link.heardOf(node).filter(({ beat, linkIndex }) => {
-      const tier = tierOf(contest, beat)
-      const winsTie = node === me.node ? isBetterLink(contest, linkIndex) : position < myPosition
-      return isServing(beat) && (tier < myTier || (tier === myTier && winsTie))
-    }),
-  )
+  // The resync calls this for every address that we do not own, so it is a plain loop that allocates little.
+  const better: LinkMember[] = []
+  let isAfterMe = false
+  for (const node of candidates) {
+    if (isAfterMe && myTier === 0) break // No later candidate can beat the best tier, and there may be a thousand.
+    for (const member of link.heardOf(node)) {
+      const tier = tierOf(contest, member.beat)
+      const winsTie = node === me.node ? isBetterLink(contest, member.linkIndex) : !isAfterMe
+      if (isServing(member.beat) && (tier < myTier || (tier === myTier && winsTie))) better.push(member)
+    }
+    if (node === me.node) isAfterMe = true
+  }
+  return better
 }
 
 /** Whether another link of this node should answer in place of this one, if both are on one LAN. */
