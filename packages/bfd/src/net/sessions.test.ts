@@ -103,10 +103,20 @@ test.each([
     if (isBroken && fails(port)) throw Object.assign(new Error('bind'), { code })
     return openUdp(end, port, onPacket)
   }
-  const node = new BfdSessions({ clock, random, openUdp: openOrFail, onChange() {}, onDrop() {}, onFailure() {} })
+  const codes = new Set<string>()
+  const node = new BfdSessions({
+    clock,
+    random,
+    openUdp: openOrFail,
+    onChange() {},
+    onDrop() {},
+    onFailure() {},
+    onOpenFailed: (_, code) => void codes.add(code),
+  })
   node.setWanted([AT_NODE])
   router.setWanted([AT_ROUTER])
   expect(node.statusOf(AT_NODE)).toMatchObject({ state: 'Down', reason: 'BfdNoAnswer' })
+  expect([...codes]).toEqual([code])
   isBroken = false
   clock.advance(2_000)
   expect(node.statusOf(AT_NODE).state).toBe('Up')

@@ -25,11 +25,12 @@ const NOT_RUNNING = {
 /** The dependencies and callbacks of `BfdSessions`. A callback must not call `setWanted` synchronously. */
 export interface BfdPorts extends NeighborPorts {
   readonly openUdp: OpenUdp
+  /** Called at each failed try, unless `statusOf` shows the cause as `BfdPortTaken`. `code` is the system's, such as EMFILE. */
+  readonly onOpenFailed?: (local: Ip, code: string) => void
 }
 
 type Listeners = readonly [singleHop: UdpSocket, multihop: UdpSocket]
 
-const isInUse = (error: unknown): boolean => (error as NodeJS.ErrnoException).code === 'EADDRINUSE'
 const localKey = ({ local, device = '', deviceIndex = 0 }: LocalEnd) => `${local}%${device}#${deviceIndex}`
 export const sessionKey = (ends: Ends): string => `${localKey(ends)} ${ends.remote}`
 
@@ -126,8 +127,10 @@ export class BfdSessions {
     try {
       return this.#deps.openUdp(end, port, onPacket)
     } catch (error) {
+      const { code = String(error) } = error as NodeJS.ErrnoException
       // Other failures, such as a missing address or a busy source port, are no sign of another BFD daemon.
-      if (isInUse(error) && port < FIRST_SOURCE_PORT) this.#takenEnds.add(localKey(end))
+      if (code === 'EADDRINUSE' && port < FIRST_SOURCE_PORT) this.#takenEnds.add(localKey(end))
+      else this.#deps.onOpenFailed?.(end.local, code)
       return undefined // `setWanted` tries again.
     }
   }

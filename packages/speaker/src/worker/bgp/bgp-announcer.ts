@@ -100,6 +100,8 @@ export class BgpAnnouncer implements Announcer<ToBgpWorker> {
         for (const peer of this.#peersWithBfd(ends)) peer.resumeByBfd()
       },
       onFailure: (ends, reason) => this.#failByBfd(ends, reason),
+      onOpenFailed: (local, code) =>
+        options.report({ type: 'log', level: 'warn', msg: 'BFD socket not opened', fields: { local, code } }),
     })
   }
 
