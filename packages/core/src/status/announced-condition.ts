@@ -39,7 +39,8 @@ export function peersInCondition({ announcedCondition: shown }: Shown): string |
 
 /** Returns the nodes that the condition names as getting the traffic, for users who may list only their own namespace. */
 export function nodesInCondition({ announcedCondition: shown }: Shown): readonly string[] {
-  return shown?.status === 'True' ? (shown.message.match(/(?<=from node )[\w.-]+/g) ?? []) : []
+  // After a speaker's crash, its own status and that of its stand-in both name its node.
+  return shown?.status === 'True' ? [...new Set(shown.message.match(/(?<=from node )[\w.-]+/g))] : []
 }
 
 /** Returns the reason why nothing announces the Service, as one word. It is null unless the condition is False. */

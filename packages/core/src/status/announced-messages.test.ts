@@ -19,6 +19,7 @@ test.each([
   ['announced from node n1', ['n1'], undefined],
   ['announced from node n1.lan on eth0, eth1; from node n-2 on eth0', ['n1.lan', 'n-2'], undefined],
   ['announced by NDP from node n1 on eth0', ['n1'], undefined],
+  ['announced from node n1 on eth0; from node n1 (its speaker is away, so node n2 on eth0 answers for it)', ['n1'], undefined],
   ['sent by BGP to tor-a, tor-b', [], 'tor-a, tor-b'],
   ['announced from node n1 on eth0; sent by BGP to tor', ['n1'], 'tor'],
   [ONE_IP_UNSENT, [], 'tor'],
