@@ -69,7 +69,7 @@ type WayOut = readonly Manifest[] | ((remedy: string) => readonly Manifest[])
 /** A text says why the refusal has no case. */
 const CASES: Readonly<Record<Refusal['why'], readonly Case[] | string>> = {
   PoolsUnknown: [[[web(), lan({ addresses: ['nonsense'] })], { 'fix the faults': [lan()] }]],
-  NoPools: [[[web()], { 'create an IPAddressPool in the namespace metallb-system': [lan()] }]],
+  NoPools: [[[web()], { 'create an IPAddressPool and an advertisement in the namespace metallb-system': [lan()] }]],
   NotEnoughClusterIPs: [
     [
       [lan(), web({}, { ...DUAL, clusterIP: '10.96.0.9' })],

@@ -35,6 +35,7 @@ export async function installBeforeFirstPool(site: Site): Promise<Heal> {
   }
 }
 
+/** The steps 5 and 6 of the guide: a pool with its advertisement, and then the end of the former speakers. */
 export async function takeOverIps(site: Site): Promise<void> {
   await addExtraPool(site, ...Object.values(FORMER_IPS).map((ip) => `${ip}/32`))
   stopFormerBalancer(site)
@@ -46,7 +47,7 @@ export const BEFORE_FIRST_POOL: Omit<Row, 'is'> = {
   says: /^(?!.*confirm-release).*WARNING +configuration +there is no IPAddressPool/s,
   followsEvent: 'MassReleaseHeld',
   fix: edit(
-    /^create an IPAddressPool in [^.]+\. If Services already have IPs, put those into it, and then stop any other/,
+    /^create an IPAddressPool and an advertisement in [^.]+\. To keep the IPs .* follow docs\/reference\/other-load-balancers\.md/,
     takeOverIps,
   ),
   arrange: installBeforeFirstPool,

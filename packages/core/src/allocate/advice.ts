@@ -5,9 +5,12 @@
 import type { HoldCause } from '../addresses/decision.ts'
 import { CILIUM_IPAM } from './cilium.ts'
 
-/** Says to create the first pool. It warns of the present IPs, because a pool that lacks them takes them from their Services. */
+/**
+ * Says to create the first pool. A pool that lacks the present IPs takes them from their Services. But no single step keeps them: the order
+ * depends on the former load balancer, and those of K3s' ServiceLB are the nodes' own.
+ */
 export const firstPoolRemedy = (where: string): string =>
-  `create an IPAddressPool in ${where}. If Services already have IPs, put those into it, and then stop any other load balancer that serves them`
+  `create an IPAddressPool and an advertisement in ${where}. To keep the IPs that another load balancer has assigned, follow docs/reference/other-load-balancers.md instead. Put no IP of a node into a pool`
 
 /** How to end a release hold so that its Services keep their IPs. */
 export const KEEP_HELD_IPS: Readonly<Record<HoldCause, string>> = {

@@ -54,7 +54,7 @@ export const OF_SERVICE: { readonly [W in ServiceReason]: Words } = {
   InvalidIP: ['the status of the Service shows an entry that is not an IP address', 'clear status.loadBalancer of the Service'],
   IPNotAllowed: [
     'no IPAddressPool holds all addresses of the Service',
-    'put its addresses into one IPAddressPool, unless another load balancer is to keep them',
+    'put its addresses into one IPAddressPool, unless they belong to nodes, or another load balancer is to keep them',
   ],
   NoEndpoints: ['no endpoint of the Service is ready', 'check the selector of the Service and the readiness of its pods'],
   NoMatchingAdvertisement: [
