@@ -18,9 +18,17 @@ export interface Cgroup {
   memory(): number
   /** The ids of its processes, with those of containers. */
   listProcesses(): readonly number[]
+  /** Throws if the kubelet runs no such pod. */
+  findPod(uid: string): PodCgroup
   /** Suspends all of its processes. */
   freeze(): void
   thaw(): void
+}
+
+export interface PodCgroup {
+  /** The CPU time of its processes, also of those that have ended. */
+  cpuMs(): number
+  listProcesses(): readonly number[]
 }
 
 /** The two versions of cgroups differ in these parts. */
@@ -31,6 +39,7 @@ interface Version {
   /** Makes a cgroup, and returns the folders that its processes enter. */
   make(name: string): readonly string[]
   readMemory(name: string): number
+  readCpuMs(name: string): number
   setFrozen(name: string, isFrozen: boolean): void
 }
 
@@ -58,6 +67,7 @@ const V1: Version = {
     return folders
   },
   readMemory: (name) => Number(/^total_rss (\d+)$/m.exec(read(`memory/${name}/memory.stat`))?.[1]),
+  readCpuMs: (name) => Number(read(`cpuacct/${name}/cpuacct.usage`)) / 1e6,
   setFrozen: (name, isFrozen) => write(`freezer/${name}/freezer.state`, isFrozen ? 'FROZEN' : 'THAWED'),
 }
 
@@ -78,10 +88,12 @@ const V2: Version = {
     return [besidePods]
   },
   readMemory: (name) => Number(/^anon (\d+)$/m.exec(read(`${name}/memory.stat`))?.[1]),
+  readCpuMs: (name) => Number(/^usage_usec (\d+)$/m.exec(read(`${name}/cpu.stat`))?.[1]) / 1e3,
   setFrozen: (name, isFrozen) => write(`${name}/cgroup.freeze`, Number(isFrozen)),
 }
 
 const VERSION = exists('cgroup.controllers') ? V2 : V1
+const PROCESSES_ROOT = join(MOUNTS, VERSION === V1 ? 'pids' : '')
 
 /** Why there are none here, in one sentence; undefined if there are. */
 export const whyNoCgroups = (): string | undefined => (exists('.') ? VERSION.whyUnusable() : 'This kernel has no cgroups.')
@@ -96,16 +108,24 @@ export function makeCgroup(name: string, lifetime: Lifetime): Cgroup {
     path: `/${name}`,
     files: VERSION.make(name).map((folder) => join(folder, 'cgroup.procs')),
     memory: () => VERSION.readMemory(name),
-    listProcesses: () =>
-      globSync(join(MOUNTS, VERSION === V1 ? 'pids' : '', name, '**', 'cgroup.procs')).flatMap(
-        (file) =>
-          readFileSync(file, 'utf8')
-            .match(/[1-9]\d*/g)
-            ?.map(Number) ?? [],
-      ),
+    listProcesses: () => listProcesses(name),
+    findPod: (uid) => findPod(name, uid),
     freeze: () => VERSION.setFrozen(name, true),
     thaw,
   }
+}
+
+function listProcesses(name: string): readonly number[] {
+  const readIds = (file: string): readonly string[] => readFileSync(file, 'utf8').match(/[1-9]\d*/g) ?? []
+  return globSync(join(PROCESSES_ROOT, name, '**', 'cgroup.procs'))
+    .flatMap(readIds)
+    .map(Number)
+}
+
+function findPod(machine: string, uid: string): PodCgroup {
+  const [name] = globSync(`${machine}/**/pod${uid}`, { cwd: PROCESSES_ROOT })
+  if (name === undefined) throw new Error(`${machine} has no cgroup for the pod ${uid}`)
+  return { cpuMs: () => VERSION.readCpuMs(name), listProcesses: () => listProcesses(name) }
 }
 
 export function removeCgroups(isChosen: (name: string) => boolean): void {

@@ -31,6 +31,7 @@ export const whyNoFrrK8s = (): string | undefined => whyNoFrrMode() ?? ensure([{
 
 /** MetalLB's module requires frr-k8s. A build from there reuses the compiled libraries, which saves minutes. */
 export async function buildFrrK8s(progress: (line: string) => void): Promise<void> {
+  download() // The image needs a script from the module, and is packed without a network.
   const { source } = await metallbModule(progress)
   for (const name of Object.values(PROGRAMS))
     await buildGo(
