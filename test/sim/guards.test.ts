@@ -148,7 +148,7 @@ describe('mass release', () => {
     expect([shown(), claimed(), why('a')]).toEqual([allOfThem, [], 'MassReleaseHeld'])
     // This is also a migration before its first pool, in which a confirmation could only take the IPs away.
     for (const said of [warned().at(-1)?.message, logged('MassReleaseHeld').at(-1)?.fields.error]) {
-      expect(said).toContain('Fix: create an IPAddressPool')
+      expect(said).toContain('Otherwise create an IPAddressPool')
       expect(said).not.toMatch(/confirm|address-pool/)
     }
   })

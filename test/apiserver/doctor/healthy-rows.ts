@@ -336,7 +336,7 @@ export const ODD_ROWS: readonly Omit<Row, 'is'>[] = [
     service: 'shop',
     says: /^(?!.*confirm-release).*WARNING +configuration +there is no IPAddressPool/s,
     fix: edit(
-      /^create an IPAddressPool and an advertisement in the namespace metallb-system|^put its addresses into one IPAddressPool\b/,
+      /^if Services must keep the IPs of another load balancer, follow |^put its addresses into one IPAddressPool\b/,
       takeOverIps,
     ),
     arrange: installBeforeFirstPool,

@@ -47,7 +47,7 @@ export const BEFORE_FIRST_POOL: Omit<Row, 'is'> = {
   says: /^(?!.*confirm-release).*WARNING +configuration +there is no IPAddressPool/s,
   followsEvent: 'MassReleaseHeld',
   fix: edit(
-    /^create an IPAddressPool and an advertisement in [^.]+\. To keep the IPs .* follow docs\/reference\/other-load-balancers\.md/,
+    /^if Services must keep the IPs of another load balancer, follow docs\/reference\/other-load-balancers\.md/,
     takeOverIps,
   ),
   arrange: installBeforeFirstPool,

@@ -155,7 +155,9 @@ const ROWS: readonly (Omit<Row, 'is' | 'service'> & Partial<Row>)[] = [
   {
     name: 'there is no pool, as with only a ConfigMap of old MetalLB',
     says: /configuration +there is no IPAddressPool.*create an IPAddressPool and an advertisement in the namespace metallb-system/s,
-    fix: edit(/^create an IPAddressPool and an advertisement in the namespace metallb-system/, (site) => site.restore(WEB_POOL)),
+    fix: edit(/Otherwise create an IPAddressPool and an advertisement in the namespace metallb-system/, (site) =>
+      site.restore(WEB_POOL),
+    ),
     async arrange(site) {
       for (const object of [service('web'), WEB_POOL]) await site.remove(object)
       await addShop(site, { loadBalancerIP: '192.0.2.131' })

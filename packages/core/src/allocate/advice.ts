@@ -10,7 +10,7 @@ import { CILIUM_IPAM } from './cilium.ts'
  * depends on the former load balancer, and those of K3s' ServiceLB are the nodes' own.
  */
 export const firstPoolRemedy = (where: string): string =>
-  `create an IPAddressPool and an advertisement in ${where}. To keep the IPs that another load balancer has assigned, follow docs/reference/other-load-balancers.md instead. Put no IP of a node into a pool`
+  `if Services must keep the IPs of another load balancer, follow docs/reference/other-load-balancers.md. Otherwise create an IPAddressPool and an advertisement in ${where}. Put no IP of a node into a pool`
 
 /** How to end a release hold so that its Services keep their IPs. */
 export const KEEP_HELD_IPS: Readonly<Record<HoldCause, string>> = {
