@@ -8,7 +8,16 @@ import { parsePath, type Target } from '@clarion/lab/sim/api/paths'
 import type { ServerAnswer, ServerRequest, StoredWrite } from '@clarion/lab/sim/api/server'
 import { dice as seeded } from '@clarion/lab/sim/dice'
 import { createDice, type Dice } from '../edits/draw.ts'
-import { FAULTS, type FaultName, findLastingMs, type Load, MAX_FAULT_MS, MAX_ONSET_MS, RANDOM_FAULTS } from './faults.ts'
+import {
+  FAULTS,
+  type FaultName,
+  findLastingMs,
+  findMaxLoad,
+  type Load,
+  MAX_FAULT_MS,
+  MAX_ONSET_MS,
+  RANDOM_FAULTS,
+} from './faults.ts'
 import { type Breach, isMarked, judgeLoad, judgeMarks, judgeSlowAdmission, judgeState, judgeWrite, type World } from './judge.ts'
 import { Operator } from './operator.ts'
 import { Programs } from './programs.ts'
@@ -24,6 +33,8 @@ const QUIET_MS = 3_000
 const REST_MS = 20_000
 /** Lists of Services then have several pages. */
 const MAX_PAGE_SIZE = 10
+/** The leader paces its lists for broken watches, so one can follow its predecessor after this time. It reads so many kinds. */
+const PACED_LIST = { withinMs: 11_000, kinds: 5 }
 const LARGE_KINDS: readonly string[] = ['services', 'addressclaims']
 
 export interface Scenario {
@@ -76,6 +87,8 @@ class History {
   readonly #world: World
   readonly #breaches: Breach[] = []
   #load: Record<keyof Load, number> = { lists: 0, largeLists: 0, writes: 0 }
+  #previousRound = { endedAt: 0, unusedLists: 0 }
+  #pacedListAt = Number.NEGATIVE_INFINITY
   #marks = 0
   /** The unchanging statuses that a leader knows it has written, each with the term. A restore makes it forget them. */
   readonly #writtenStatuses = new Set<string>()
@@ -95,7 +108,10 @@ class History {
       onRequest: (program, request) => this.#noteRequest(program, request),
       onSuccess: (program, request) => this.#noteSuccess(program, request),
       onAnswer: (request, answer) => this.#noteAnswer(request, answer),
-      onLine: ({ program, level, msg, fields }) => this.#trace(() => `${program} ${level}: ${msg} ${JSON.stringify(fields)}`),
+      onLine: ({ program, level, msg, fields }) => {
+        this.#trace(() => `${program} ${level}: ${msg} ${JSON.stringify(fields)}`)
+        if (fields.reason === 'WatchBroken') this.#notePacedList()
+      },
     })
     const operator = new Operator(cluster, this.#dice)
     operator.install(hasBgp)
@@ -161,6 +177,16 @@ class History {
     await this.#awaitRecovery()
     this.#trace(() => `load of ${faults}: ${JSON.stringify(this.#load)}`)
     this.#breaches.push(...judgeLoad(this.#world, faults, this.#load))
+    this.#previousRound = { endedAt: clock.now(), unusedLists: findMaxLoad(faults, this.#world.hasBgp).lists - this.#load.lists }
+  }
+
+  /** A round can end while the list for its last broken watch is still due. That list then counts against the bound of that round. */
+  #notePacedList(): void {
+    const now = this.#world.cluster.clock.now()
+    const { endedAt, unusedLists } = this.#previousRound
+    const isOfPreviousRound = this.#pacedListAt <= endedAt && now - this.#pacedListAt <= PACED_LIST.withinMs
+    if (isOfPreviousRound && unusedLists >= PACED_LIST.kinds) this.#load.lists -= PACED_LIST.kinds
+    this.#pacedListAt = now
   }
 
   async #awaitRecovery(): Promise<void> {

@@ -35,6 +35,7 @@ export class LanStage {
   gateway: Ip | undefined
   hasStrangers = false
   knowsSpeakers = true
+  hasLinks = true
   readonly held = new Set<Ip>()
   /** Further links of this node that hold the same addresses. */
   otherLinks: readonly number[] = []
@@ -67,7 +68,7 @@ export class LanStage {
         ...{ node, speakers, table: this.#table, sendsHeartbeats: true, random: () => 0.5 },
         ids: { idOf: (name) => name, nameOf: (id) => id },
         links: {
-          at: () => ({ mac: OWN }),
+          at: () => (this.hasLinks ? { mac: OWN } : undefined),
           isOurs: (mac) => mac === OWN,
           isGateway: (address) => address === this.gateway,
           lacksIpv6: () => false,

@@ -151,3 +151,20 @@ test.each([
   on.take(VIP)
   expect(on.watch(5_000).at(-1)).toBe(state)
 })
+
+test.each([
+  [true, 1],
+  [false, 2],
+])('the MACs of the listed speakers are asked for anew only if the link was gone (stays: %s)', (stays, rounds) => {
+  const { on } = stage('listed')
+  on.answerersOfAll = [PRINTER]
+  on.take(VIP)
+  on.pass(1_000)
+  on.hasLinks = stays
+  on.pass(1_000)
+  on.hasLinks = true
+  on.add([vip(1)])
+  on.take(vip(1))
+  on.pass(1_000)
+  expect(on.sent.filter(({ addresses }) => addresses.includes(IP_OF_B))).toHaveLength(rounds)
+})

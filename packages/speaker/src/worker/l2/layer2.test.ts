@@ -172,6 +172,7 @@ function stage(heartbeats?: HeartbeatOptions, { hasGossip = true } = {}) {
       const [member] = members(name)
       if (member !== undefined) onMember({ type, member: { ...member, state } })
     },
+    tell: (event: MemberEvent) => onMember(event),
     /** Serves, with a table of which both addresses are its own. */
     async serving() {
       carrier(true)
@@ -300,6 +301,14 @@ test('a speaker that was declared dead, or lost a member that returns, announces
   did()
   clock.advance(500)
   expect(did()).toEqual([])
+})
+
+test('a second speaker with the name of a member is reported', async () => {
+  const { tell, reports, serving } = stage()
+  await serving()
+  const [member] = members('b')
+  if (member !== undefined) tell({ type: 'conflict', member, other: { ...member, address: '192.0.2.99' } })
+  expect(reports.at(-1)).toEqual({ type: 'fault', fault: 'MemberNameTwice', fields: { member: 'b', address: '192.0.2.99' } })
 })
 
 test('an address that leaves the table is not answered any more', async () => {

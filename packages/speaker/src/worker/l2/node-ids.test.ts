@@ -47,3 +47,9 @@ test('an id without a name converts back while it is heard, and does not take a 
   passNodes(1_000)
   expect([ids.idOf(heard), ids.nameOf(late)]).toEqual([heard, 'late'])
 })
+
+test('a list of names can be searched by id', () => {
+  const { ids } = stage()
+  const among = ids.among(['n1', 'n2'])
+  expect(['n2', 'n3'].map((name) => among.includes(ids.idOf(name)))).toEqual([true, false])
+})
