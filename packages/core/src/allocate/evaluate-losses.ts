@@ -85,9 +85,9 @@ export function evaluateLosses(previous: GuardState, losses: Losses, context: Lo
   // Carry over what earlier calls have let through. A delay may have ended during an outage, in which the edit was undone and nothing was
   // released. The next loss of that Service must then get a delay of its own.
   const allowed = new Map([...previous.allowed].filter(([, { loss, at }]) => now - at < RELEASE_WINDOW_MS && !isUndone?.(loss)))
-  const isConfirmed = (loss: Loss): boolean =>
-    previous.confirmedLosses.has(fingerprintOf(loss)) || isConfirmedByOwner(previous, loss)
-  const confirmedLosses = new Set(losses.lost.filter(isConfirmed).map(fingerprintOf))
+  const confirmedLosses = new Set(
+    losses.lost.map(fingerprintOf).filter((fingerprint) => previous.confirmedLosses.has(fingerprint)),
+  )
   const carriedOver: GuardState = { releaseHold: undefined, allowed, delayed: new Map(), confirmedLosses }
 
   const pending = losses.lost.filter((loss) => !confirmedLosses.has(fingerprintOf(loss)))
@@ -111,16 +111,6 @@ export function evaluateLosses(previous: GuardState, losses: Losses, context: Lo
     since: isMassRelease ? holdStartTimes(pending, previous.releaseHold, context) : new Map(),
   }
   return { ...carriedOver, releaseHold }
-}
-
-/**
- * Whether the owner of a held Service has followed its event, and has requested another pool. losses.ts cannot see that for an IP of another
- * load balancer, because no claim records the earlier request. So the release hold's copy of the Service serves as that record.
- */
-export function isConfirmedByOwner({ releaseHold }: GuardState, { service, claims, isReplaced }: Loss): boolean {
-  const held = releaseHold?.lost.get(service.key)
-  if (held?.uid !== service.uid || claims.length > 0 || !isReplaced) return false
-  return service.request.pool !== undefined && service.request.pool !== held.request.pool
 }
 
 function holdCauseOf(pending: readonly Loss[], { noPools }: LossContext): HoldCause {

@@ -29,8 +29,6 @@ export interface Loss {
   readonly ips: readonly Ip[]
   /** The uids of the claims of `ips`. They go into the token of a release hold, so that a token cannot confirm a later release. */
   readonly claims: readonly string[]
-  /** Whether the Service would get other addresses at once. */
-  readonly isReplaced?: boolean
   /** The cause of the loss, worded to follow "because" in a message. */
   readonly because: string
 }
@@ -104,7 +102,7 @@ export function findLoss(service: ServiceView, facts: LossFacts, now: number): L
   const decided = decide(service, index, now).ips
   if (isWish(service, current, decided, index)) return undefined
   const taken = current.filter((ip) => !decided.includes(ip) && !isLeftByNode(ip, facts))
-  return taken.length === 0 ? undefined : { ...lossOf(service, taken, cause, index), isReplaced: decided.length > 0 }
+  return taken.length === 0 ? undefined : lossOf(service, taken, cause, index)
 }
 
 /** Whether the Service's owner has asked for the change from the `current` addresses to the `decided` ones. */

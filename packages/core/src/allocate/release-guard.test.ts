@@ -333,31 +333,3 @@ describe('Services that wait for room in their edited reservation', () => {
     expect(command.guard.state.releaseHold?.token).toBe(controller.guard.state.releaseHold?.token)
   })
 })
-
-describe('a held Service with the IP of another load balancer', () => {
-  const inherited = (host: number, more: Partial<ServiceFields> = {}) =>
-    service({ name: `s${host}`, ips: [`198.51.100.${host}`], ...more })
-  const startHold = (more: Partial<ServiceFields> = {}) =>
-    startGuard(
-      [1, 2, 3, 4, 5, 6].map((host) => inherited(host, more)),
-      { isClaimed: false },
-    )
-
-  test.each([[undefined], ['lan']])('moves alone when its owner requests another pool than %s', (askPool) => {
-    const { editService, whyKept, countHeld } = startHold(askPool ? { askPool } : {})
-    const edited = inherited(1, { askPool: 'dmz' })
-    editService(edited)
-    expect([whyKept(edited), countHeld(), whyKept(edited)]).toEqual([undefined, 5, undefined])
-  })
-
-  test.each<[string, Partial<ServiceFields>]>([
-    ['requests an unknown pool', { askPool: 'typo' }],
-    ['removes the request', {}],
-    ['changes only a label', { askPool: 'lan', labels: { version: '2' } }],
-  ])('stays held when its owner %s', (_, edit) => {
-    const { editService, whyKept, countHeld } = startHold({ askPool: 'lan' })
-    const edited = inherited(1, edit)
-    editService(edited)
-    expect([whyKept(edited), countHeld()]).toEqual(['MassReleaseHeld', 6])
-  })
-})

@@ -6,15 +6,7 @@
  */
 import type { Withheld } from '../addresses/decision.ts'
 import type { ServiceKey, ServiceView } from '../facts.ts'
-import {
-  evaluateLosses,
-  type GuardState,
-  INITIAL_GUARD_STATE,
-  isAllowed,
-  isConfirmedByOwner,
-  type LossContext,
-  whyKept,
-} from './evaluate-losses.ts'
+import { evaluateLosses, type GuardState, INITIAL_GUARD_STATE, isAllowed, type LossContext, whyKept } from './evaluate-losses.ts'
 import { whyNotKeep } from './keep-addresses.ts'
 import { findLoss, findLosses, type Loss, type LossFacts } from './losses.ts'
 import type { Intent } from './plan.ts'
@@ -94,8 +86,7 @@ export class ReleaseGuard {
     const loss = this.findLoss(service)
     if (loss === undefined) return undefined
     const isEvaluated = whyKept(this.#state, loss) !== undefined || isAllowed(this.#state, loss, this.#options.lossContext().now)
-    const isUnknown = !isEvaluated && loss.claims.length > 0
-    if (isUnknown || isConfirmedByOwner(this.#state, loss)) this.evaluateLosses()
+    if (!isEvaluated && loss.claims.length > 0) this.evaluateLosses()
     return whyKept(this.#state, loss)
   }
 }
