@@ -54,7 +54,7 @@ const REFUSALS: Readonly<Record<Refusal['why'] | 'WriteRefused', string>> = {
   PoolJustGone:
     'An edit takes the IP away. The Service keeps it for `controller.releaseDelaySeconds`, in case the next edit gives it back.',
   MassReleaseHeld:
-    'The Service keeps its IP until you [confirm the release](change-a-pool.md#confirm-a-mass-release), or its owner requests another pool. Before the first pool no confirmation is offered: create a pool that has the IP.',
+    'The Service keeps its IP until you [confirm the release](change-a-pool.md#confirm-a-mass-release), or its owner requests another IP or pool, as the event says. Before the first pool no confirmation is offered: create a pool that has the IP.',
   FactsIncomplete: 'The controller cannot read some objects, so it releases no IP. Its log names them.',
   OtherAllocatorActive: 'Another controller assigns IPs to the same Services, so Clarion assigns none.',
   WriteRefused:

@@ -28,6 +28,6 @@ export class HoldWarnings {
     if (service === undefined || isSaidToBeHeld(service)) return
     if (this.#warnedUids.has(service.uid) || this.#warnedUids.size >= MAX_WARNINGS_PER_HOLD) return
     this.#warnedUids.add(service.uid)
-    this.#perform({ do: 'record-event', service: key, uid: service.uid, ...heldEvent(decision.refusal) })
+    this.#perform({ do: 'record-event', service: key, uid: service.uid, ...heldEvent(service, decision.refusal) })
   }
 }

@@ -9,7 +9,7 @@ import {
   refusalMessage,
   refusalMessageFor,
   refusedWriteStep,
-} from './messages.ts'
+, heldEvent } from './messages.ts'
 import { claim, service } from './testing/views.ts'
 
 const web = service({ name: 'web', namespace: 'shop' })
@@ -165,4 +165,11 @@ test('a refused write is put into the condition once', () => {
   const step = refusedWriteStep(web, 'denied')
   expect(step).toMatchObject({ service: 'shop/web', status: 'False', reason: 'WriteRefused' })
   expect(refusedWriteStep({ ...web, assignedCondition: step }, 'denied')).toBeUndefined()
+})
+
+test('the event of a held Service advises a pool, or an IP if its own is from no known pool', () => {
+  const refusal = { why: 'MassReleaseHeld', cause: 'OutsidePools', count: 6, token: 't', because: 'of an edit' } as const
+  const adviceFor = (more: { from?: string }) =>
+    /metallb\.io\/[\w-]+/.exec(heldEvent(service({ name: 'web', ...more }), refusal).message)?.[0]
+  expect([adviceFor({ from: 'lan' }), adviceFor({})]).toEqual(['metallb.io/address-pool', 'metallb.io/loadBalancerIPs'])
 })

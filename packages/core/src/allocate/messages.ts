@@ -102,11 +102,15 @@ function allocationFailed(service: ServiceView, refusal: Refusal): ServiceEvent 
 }
 
 /** The Warning event on a Service in a release hold. */
-export function heldEvent({ cause, because }: Extract<Refusal, { why: 'MassReleaseHeld' }>): ServiceEvent {
+export function heldEvent(service: ServiceView, { cause, because }: Extract<Refusal, { why: 'MassReleaseHeld' }>): ServiceEvent {
   const keep = `The Service would lose its IP, because ${because}. It keeps the IP for now. Fix: ${KEEP_HELD_IPS[cause]}.`
   // Without a pool there is nowhere to move, so a confirmation would leave the Service without an IP.
   if (cause !== 'OutsidePools') return warning('MassReleaseHeld', keep)
-  const byOwner = 'To move it instead, request another pool with the annotation metallb.io/address-pool.'
+  // An IP from no known pool counts as being from the requested one (meets-request.ts), so a new pool request would not move it.
+  const byOwner =
+    service.allocatedFromPool === undefined
+      ? 'To move it instead, request a free IP of a pool with the annotation metallb.io/loadBalancerIPs.'
+      : 'To move it instead, request another pool with the annotation metallb.io/address-pool.'
   const byAdministrator =
     'Or ask an administrator to confirm the release, as the status of configurationstate/controller explains.'
   return warning('MassReleaseHeld', `${keep} ${byOwner} ${byAdministrator}`)
