@@ -5,11 +5,12 @@ import { effectsFor } from './effects.ts'
 import {
   type AssignedCondition,
   assignedStep,
+  heldEvent,
   messagesFor,
   refusalMessage,
   refusalMessageFor,
   refusedWriteStep,
-, heldEvent } from './messages.ts'
+} from './messages.ts'
 import { claim, service } from './testing/views.ts'
 
 const web = service({ name: 'web', namespace: 'shop' })
