@@ -185,6 +185,21 @@ test('after an outage of a whole switch, the address waits for its former node',
   expect(rules.holdsOn(VIP)).toEqual([LINK]) // it does not take it
 })
 
+test('after an outage of a whole switch, the wait for the former node begins again if its speaker pauses', () => {
+  let { rules, now } = besideOwner()
+  rules.setLinks([{ index: LINK, carrier: false }], undefined, now)
+  now += 10_000
+  rules.setLinks([{ index: LINK, carrier: true }], undefined, now)
+  for (const ms of [300, 600]) {
+    now = play(rules, now, ms)
+    rules.heartbeat(LINK, beat(now, []), MAC, now, now)
+  }
+  now = play(rules, now, 900)
+  expect(rules.holdsOn(VIP)).toEqual([])
+  play(rules, now, 1_000)
+  expect(rules.holdsOn(VIP)).toEqual([LINK])
+})
+
 test('after an outage of a whole switch, if the former node does not come back, another takes the address within a second', () => {
   let { rules, now } = besideOwner()
   rules.setLinks([{ index: LINK, carrier: false }], undefined, now)
