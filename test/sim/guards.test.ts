@@ -216,6 +216,53 @@ describe('mass release', () => {
   })
 })
 
+describe('a held Service with another load balancer’s IPs', () => {
+  const DUAL = { ipFamilyPolicy: 'RequireDualStack', ipFamilies: ['IPv4', 'IPv6'] }
+  const byIp = (ips: string) => ({ 'metallb.io/loadBalancerIPs': ips })
+  const byPool = { 'metallb.io/address-pool': 'web' }
+
+  test.each([
+    {
+      advice: 'one free IP for each of its IP families',
+      before: { spec: DUAL, status: ['198.51.100.9', '2001:db8:1::9'] },
+      halfFollowed: { spec: DUAL, annotations: byIp('203.0.113.1') },
+      followed: { spec: DUAL, annotations: byIp('203.0.113.1,2001:db8::1') },
+      wanted: 'g 203.0.113.1 2001:db8::1',
+    },
+    {
+      advice: 'Remove its other requests: spec.loadBalancerIP',
+      before: { spec: { loadBalancerIP: '198.51.100.9' }, status: ['198.51.100.9'] },
+      halfFollowed: { spec: { loadBalancerIP: '198.51.100.9' }, annotations: byIp('203.0.113.1') },
+      followed: { annotations: byIp('203.0.113.1') },
+      wanted: 'g 203.0.113.1',
+    },
+    {
+      advice: 'a pool or a reservation',
+      before: { annotations: byPool, status: ['198.51.100.9'] },
+      halfFollowed: { annotations: { ...byPool, ...byIp('203.0.113.1') } },
+      followed: { annotations: byIp('203.0.113.1') },
+      wanted: 'g 203.0.113.1',
+    },
+  ])('moves only if its owner also heeds “$advice”', async ({ advice, before, halfFollowed, followed, wanted }) => {
+    addPool('web', '192.0.2.1-192.0.2.9')
+    addPool('other', '203.0.113.1-203.0.113.9', '2001:db8::1-2001:db8::9')
+    for (const [i, name] of NAMES.entries()) addService(name, { status: [`198.51.100.${i + 1}`] })
+    addService('g', before)
+    sim.startController()
+    await sim.after(5_000)
+    const event = sim.folder.events.find(({ reason, service }) => reason === 'MassReleaseHeld' && service === 'shop/g')
+    expect(event?.message).toContain(advice)
+
+    addService('g', { ...halfFollowed, status: before.status })
+    await settle()
+    expect([why('g'), shown().at(-1)]).toEqual(['MassReleaseHeld', ['g', ...before.status].join(' ')])
+
+    addService('g', { ...followed, status: before.status })
+    await settle()
+    expect([why('a'), shown().at(-1)]).toEqual(['MassReleaseHeld', wanted])
+  })
+})
+
 /** MetalLB's controller: one write of status and annotation, and no claim. */
 const foreign = (name: string, ip: string, annotated = true) =>
   sim.folder.writeState(serviceFile(`shop/${name}`), {

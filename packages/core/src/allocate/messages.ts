@@ -101,16 +101,19 @@ function allocationFailed(service: ServiceView, refusal: Refusal): ServiceEvent 
   )
 }
 
+const MOVE_BY_POOL = 'To move it instead, request another pool with the annotation metallb.io/address-pool.'
+/** The advice names every condition, because the hold hides the refusal of a request that cannot be met. */
+const MOVE_BY_IP =
+  'To move it instead, request one free IP for each of its IP families with the annotation metallb.io/loadBalancerIPs. ' +
+  'Remove its other requests: spec.loadBalancerIP, a pool or a reservation. `clarion addresses --state free` lists free IPs.'
+
 /** The Warning event on a Service in a release hold. */
 export function heldEvent(service: ServiceView, { cause, because }: Extract<Refusal, { why: 'MassReleaseHeld' }>): ServiceEvent {
   const keep = `The Service would lose its IP, because ${because}. It keeps the IP for now. Fix: ${KEEP_HELD_IPS[cause]}.`
   // Without a pool there is nowhere to move, so a confirmation would leave the Service without an IP.
   if (cause !== 'OutsidePools') return warning('MassReleaseHeld', keep)
   // An IP from no known pool counts as being from the requested one (meets-request.ts), so a new pool request would not move it.
-  const byOwner =
-    service.allocatedFromPool === undefined
-      ? 'To move it instead, request a free IP of a pool with the annotation metallb.io/loadBalancerIPs.'
-      : 'To move it instead, request another pool with the annotation metallb.io/address-pool.'
+  const byOwner = service.allocatedFromPool === undefined ? MOVE_BY_IP : MOVE_BY_POOL
   const byAdministrator =
     'Or ask an administrator to confirm the release, as the status of configurationstate/controller explains.'
   return warning('MassReleaseHeld', `${keep} ${byOwner} ${byAdministrator}`)
