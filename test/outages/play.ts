@@ -180,7 +180,7 @@ class History {
     this.#previousRound = { endedAt: clock.now(), unusedLists: findMaxLoad(faults, this.#world.hasBgp).lists - this.#load.lists }
   }
 
-  /** A round can end while the list for its last broken watch is still due. That list then counts against the bound of that round. */
+  /** A round can end while the list for its last broken watch is still due. The list then counts against that round's bound. */
   #notePacedList(): void {
     const now = this.#world.cluster.clock.now()
     const { endedAt, unusedLists } = this.#previousRound

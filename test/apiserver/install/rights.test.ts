@@ -66,7 +66,7 @@ describe('the programs with the roles, environment and pods of the manifest', {
     await controller.log.message('config loaded', { within: READY_MS })
   }
   const l2Statuses = async () => listOf(await lane.admin('GET', `${METALLB_AT}/servicel2statuses`))
-  /** Only this node has a status, which it has written itself. That of a stand-in names the same node. */
+  /** Only this node has a status, which it has written itself. The status that a stand-in writes names the same node. */
   const answeredBy = (node: Host) =>
     eventually(`${node.name} to be said to answer`, async () => {
       const named = (await l2Statuses()).map((one) => [
