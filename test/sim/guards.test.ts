@@ -221,11 +221,28 @@ describe('a held Service with another load balancer’s IPs', () => {
   const byIp = (ips: string) => ({ 'metallb.io/loadBalancerIPs': ips })
   const byPool = { 'metallb.io/address-pool': 'web' }
 
+  async function holdAndReadEvent(g: manifests.ServiceWords) {
+    addPool('web', '192.0.2.1-192.0.2.9')
+    addPool('other', '203.0.113.1-203.0.113.9', '2001:db8::1-2001:db8::9')
+    for (const [i, name] of NAMES.entries()) addService(name, { status: [`198.51.100.${i + 1}`] })
+    addService('g', g)
+    sim.startController()
+    await sim.after(5_000)
+    return sim.folder.events.find(({ reason, service }) => reason === 'MassReleaseHeld' && service === 'shop/g')?.message
+  }
+
   test.each([
     {
       advice: 'one free IP for each of its IP families',
       before: { spec: DUAL, status: ['198.51.100.9', '2001:db8:1::9'] },
       halfFollowed: { spec: DUAL, annotations: byIp('203.0.113.1') },
+      followed: { spec: DUAL, annotations: byIp('203.0.113.1,2001:db8::1') },
+      wanted: 'g 203.0.113.1 2001:db8::1',
+    },
+    {
+      advice: 'from one pool',
+      before: { spec: DUAL, status: ['198.51.100.9', '2001:db8:1::9'] },
+      halfFollowed: { spec: DUAL, annotations: byIp('192.0.2.1,2001:db8::1') },
       followed: { spec: DUAL, annotations: byIp('203.0.113.1,2001:db8::1') },
       wanted: 'g 203.0.113.1 2001:db8::1',
     },
@@ -237,21 +254,14 @@ describe('a held Service with another load balancer’s IPs', () => {
       wanted: 'g 203.0.113.1',
     },
     {
-      advice: 'a pool or a reservation',
+      advice: 'spec.loadBalancerIP, a pool',
       before: { annotations: byPool, status: ['198.51.100.9'] },
       halfFollowed: { annotations: { ...byPool, ...byIp('203.0.113.1') } },
       followed: { annotations: byIp('203.0.113.1') },
       wanted: 'g 203.0.113.1',
     },
   ])('moves only if its owner also heeds “$advice”', async ({ advice, before, halfFollowed, followed, wanted }) => {
-    addPool('web', '192.0.2.1-192.0.2.9')
-    addPool('other', '203.0.113.1-203.0.113.9', '2001:db8::1-2001:db8::9')
-    for (const [i, name] of NAMES.entries()) addService(name, { status: [`198.51.100.${i + 1}`] })
-    addService('g', before)
-    sim.startController()
-    await sim.after(5_000)
-    const event = sim.folder.events.find(({ reason, service }) => reason === 'MassReleaseHeld' && service === 'shop/g')
-    expect(event?.message).toContain(advice)
+    expect(await holdAndReadEvent(before)).toContain(advice)
 
     addService('g', { ...halfFollowed, status: before.status })
     await settle()
@@ -260,6 +270,21 @@ describe('a held Service with another load balancer’s IPs', () => {
     addService('g', { ...followed, status: before.status })
     await settle()
     expect([why('a'), shown().at(-1)]).toEqual(['MassReleaseHeld', wanted])
+  })
+
+  test('keeps its IP when a pool adopts the range, if its owner has undone a request that did not move it', async () => {
+    const status = ['198.51.100.9']
+    expect(await holdAndReadEvent({ status })).toContain('If it does not move, undo your edit.')
+    addService('g', { annotations: byIp('192.0.2.200'), status })
+    await settle()
+    expect(why('g')).toBe('MassReleaseHeld')
+
+    addService('g', { status })
+    await settle()
+    addPool('adopted', '198.51.100.1-198.51.100.9')
+    await sim.after(15_000)
+    expect(claimed()).toContain('shop/g 198.51.100.9')
+    expect(shown().at(-1)).toBe('g 198.51.100.9')
   })
 })
 

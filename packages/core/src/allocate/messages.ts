@@ -102,10 +102,10 @@ function allocationFailed(service: ServiceView, refusal: Refusal): ServiceEvent 
 }
 
 const MOVE_BY_POOL = 'To move it instead, request another pool with the annotation metallb.io/address-pool.'
-/** The advice names every condition, because the hold hides the refusal of a request that cannot be met. */
+/** The hold hides the refusal of a request that cannot be met. Such a request must not stay: it would cost the IP when the hold ends. */
 const MOVE_BY_IP =
-  'To move it instead, request one free IP for each of its IP families with the annotation metallb.io/loadBalancerIPs. ' +
-  'Remove its other requests: spec.loadBalancerIP, a pool or a reservation. `clarion addresses --state free` lists free IPs.'
+  'To move it instead, set the annotation metallb.io/loadBalancerIPs to one free IP for each of its IP families, from one pool that it may use. ' +
+  'Remove its other requests: spec.loadBalancerIP, a pool or a reservation. If it does not move, undo your edit.'
 
 /** The Warning event on a Service in a release hold. */
 export function heldEvent(service: ServiceView, { cause, because }: Extract<Refusal, { why: 'MassReleaseHeld' }>): ServiceEvent {
