@@ -1,6 +1,6 @@
 /**
- * `npm run bench -- connections [SUBJECT…] [EVENT…|week|deaths] [--runs 3] [--json]` counts a client's failed and broken connections
- * on three kubelets; connections.md and deaths.md in bench/results describe the method.
+ * `npm run bench -- connections [SUBJECT…] [EVENT…|upkeep|week|deaths] [--runs 3] [--json]` counts a client's failed and broken connections
+ * on three kubelets; connections.md, upkeep.md and deaths.md in bench/results describe the method.
  * With `--json` the last line has all runs, and the worst run of the
  * subject `on` as `lastFailureSeconds` and `brokenByUpdate`.
  */
@@ -11,9 +11,10 @@ import { exposeEchoes, LAN_POOL, waitForPods } from '../test/kubernetes/connecti
 import { type Harm, startTraffic } from '../test/kubernetes/connections/traffic.ts'
 import { DEATHS, type Death, type HarmOfKind, measureDeath } from './connections/deaths.ts'
 import { EVENTS } from './connections/events.ts'
-import { keepDeathRows, keepRow } from './connections/results.ts'
+import { keepDeathRows, keepRow, keepUpkeepRow } from './connections/results.ts'
 import { measureSubjects, SUBJECTS, type Subject } from './connections/subjects.ts'
 import { prepareTraefik, TRAEFIK } from './connections/traefik.ts'
+import { UPKEEP } from './connections/upkeep.ts'
 import { WEEK } from './connections/week.ts'
 
 type RunsByEvent = Record<string, readonly Harm[]>
@@ -22,20 +23,27 @@ const { values, positionals } = parseArgs({
   allowPositionals: true,
   options: { runs: { type: 'string', default: '3' }, json: { type: 'boolean' } },
 })
-const names = [...Object.keys({ ...SUBJECTS, ...EVENTS, ...WEEK, ...DEATHS }), 'week', 'deaths']
+const names = [...Object.keys({ ...SUBJECTS, ...EVENTS, ...UPKEEP, ...WEEK, ...DEATHS }), 'upkeep', 'week', 'deaths']
 if (positionals.some((name) => !names.includes(name))) throw new Error(`the subjects and events are ${names.join(', ')}`)
 if (!/^[1-9]\d*$/.test(values.runs)) throw new Error('--runs takes a positive whole number')
 
 const week = positionals.includes('week') ? Object.entries(WEEK) : selectNamed(WEEK, [])
 const deaths = positionals.includes('deaths') ? Object.entries(DEATHS) : selectNamed(DEATHS, [])
-const events = selectNamed(EVENTS, week.length + deaths.length > 0 ? [] : Object.keys(EVENTS))
-const subjects = selectNamed(SUBJECTS, events.length > 0 ? ['on', 'off', 'metallb'] : ['stay', 'bgp', 'released', 'metallb'])
-if (events.length > 0 && positionals.includes('bgp')) throw new Error('the subject bgp has only the events of the week')
+const namesNoEvent = positionals.every((name) => name in SUBJECTS)
+const upkeep = namesNoEvent || positionals.includes('upkeep') ? Object.entries(UPKEEP) : selectNamed(UPKEEP, [])
+const events = selectNamed(EVENTS, namesNoEvent ? Object.keys(EVENTS) : [])
+const subjects = selectNamed(SUBJECTS, listUsualSubjects())
+if (events.length + upkeep.length > 0 && positionals.includes('bgp'))
+  throw new Error('the subject bgp has only the events of the week')
 
 const runs: Record<string, RunsByEvent> = {}
-if (week.length + events.length > 0) {
+if (week.length + events.length + upkeep.length > 0) {
   await measureSubjects(subjects, async (cluster, subject) => {
-    runs[subject] = { ...(await measureWeek(cluster, subject)), ...(await measureEvents(cluster, subject)) }
+    runs[subject] = {
+      ...(await measureWeek(cluster, subject)),
+      ...(await measureEvents(cluster, subject)),
+      ...(await measureUpkeep(cluster, subject)),
+    }
   })
 }
 for (const [name, one] of deaths) for (const subject of selectNamed(SUBJECTS, one.subjects)) await repeatDeath(name, one, subject)
@@ -48,6 +56,17 @@ if (values.json && Object.keys(runs).length > 0) console.log(JSON.stringify({ la
 function selectNamed<T>(table: Readonly<Record<string, T>>, defaults: readonly string[]): readonly (readonly [string, T])[] {
   const wanted = positionals.some((name) => name in table) ? positionals : defaults
   return Object.entries(table).filter(([name]) => wanted.includes(name))
+}
+
+function listUsualSubjects(): readonly string[] {
+  if (events.length > 0) return ['on', 'off', 'metallb']
+  return upkeep.length > 0 ? ['off', 'metallb'] : ['off', 'bgp', 'released', 'metallb']
+}
+
+async function measureUpkeep(cluster: KubeCluster, subject: string): Promise<RunsByEvent> {
+  const byEvent: RunsByEvent = {}
+  for (const [event, measure] of upkeep) byEvent[event] = await repeat(event, subject, () => measure(cluster), keepUpkeepRow)
+  return byEvent
 }
 
 async function measureWeek(cluster: KubeCluster, subject: string): Promise<RunsByEvent> {
@@ -82,12 +101,12 @@ async function repeatDeath(name: string, one: Death, subject: Subject): Promise<
   await measureSubjects(Array(Number(values.runs)).fill(subject), measure, one.shape)
 }
 
-async function repeat(event: string, subject: string, measure: () => Promise<Harm>): Promise<readonly Harm[]> {
+async function repeat(event: string, subject: string, measure: () => Promise<Harm>, keep = keepRow): Promise<readonly Harm[]> {
   const harms: Harm[] = []
   while (harms.length < Number(values.runs)) {
     harms.push(await measure())
     console.log(`${subject}, ${event}, run ${harms.length}: ${JSON.stringify(harms.at(-1))}`)
   }
-  keepRow(event, subject, harms)
+  keep(event, subject, harms)
   return harms
 }

@@ -1253,7 +1253,7 @@ spec:
                   default: 179
                 holdTime:
                   description: "Silence after which the peer counts as gone; 0s or at least 3s. Absent: three times keepaliveTime, or else
-                    90s."
+                    30s."
                   type: string
                 keepaliveTime:
                   description: "Time between keepalives, such as 30s. Absent: a third of the hold time."
@@ -3055,40 +3055,48 @@ spec:
             description: 'It has read no valid configuration since it started, so it assigns or announces no addresses.'
             runbook_url: docs/monitoring.md#metallbconfignotloaded
         - alert: MetalLBAddressPoolExhausted
-          expr: max by (namespace, pool, job) (metallb_allocator_addresses_in_use_total{pool!~""} >= metallb_allocator_addresses_total)
+          expr: max by (namespace, pool, family, job) (sum without (state) (clarion_pool_addresses{state="used", pool!~""}) / sum without (state) (clarion_pool_addresses{state=~"used|cool-down|free"})) >= 1
           for: 1m
           labels: {severity: critical}
           annotations:
-            summary: 'pool {{ $labels.pool }} has no free address'
-            description: 'Every address of pool {{ $labels.pool }} is in use. New Services wait.'
+            summary: 'pool {{ $labels.pool }} has no free {{ $labels.family }} address'
+            description: 'Every {{ $labels.family }} address of pool {{ $labels.pool }} is in use or set aside. New Services wait.'
             runbook_url: docs/monitoring.md#metallbaddresspoolexhausted
         - alert: MetalLBAddressPoolUsage75Percent
-          expr: max by (namespace, pool, job) (metallb_allocator_addresses_in_use_total{pool!~""} / metallb_allocator_addresses_total) * 100 > 75
+          expr: max by (namespace, pool, family, job) (sum without (state) (clarion_pool_addresses{state="used", pool!~""}) / sum without (state) (clarion_pool_addresses{state=~"used|cool-down|free"})) * 100 > 75
           labels: {severity: warning}
           annotations:
-            summary: 'pool {{ $labels.pool }} is more than 75 % full'
-            description: '{{ $value | printf "%.0f" }} % of the addresses of pool {{ $labels.pool }} are in use.'
+            summary: 'pool {{ $labels.pool }} is more than 75 % full in {{ $labels.family }}'
+            description: '{{ $value | printf "%.0f" }} % of the {{ $labels.family }} addresses of pool {{ $labels.pool }} are in use.'
             runbook_url: docs/monitoring.md#metallbaddresspoolusage
         - alert: MetalLBAddressPoolUsage85Percent
-          expr: max by (namespace, pool, job) (metallb_allocator_addresses_in_use_total{pool!~""} / metallb_allocator_addresses_total) * 100 > 85
+          expr: max by (namespace, pool, family, job) (sum without (state) (clarion_pool_addresses{state="used", pool!~""}) / sum without (state) (clarion_pool_addresses{state=~"used|cool-down|free"})) * 100 > 85
           labels: {severity: warning}
           annotations:
-            summary: 'pool {{ $labels.pool }} is more than 85 % full'
-            description: '{{ $value | printf "%.0f" }} % of the addresses of pool {{ $labels.pool }} are in use.'
+            summary: 'pool {{ $labels.pool }} is more than 85 % full in {{ $labels.family }}'
+            description: '{{ $value | printf "%.0f" }} % of the {{ $labels.family }} addresses of pool {{ $labels.pool }} are in use.'
             runbook_url: docs/monitoring.md#metallbaddresspoolusage
         - alert: MetalLBAddressPoolUsage95Percent
-          expr: max by (namespace, pool, job) (metallb_allocator_addresses_in_use_total{pool!~""} / metallb_allocator_addresses_total) * 100 > 95
+          expr: max by (namespace, pool, family, job) (sum without (state) (clarion_pool_addresses{state="used", pool!~""}) / sum without (state) (clarion_pool_addresses{state=~"used|cool-down|free"})) * 100 > 95
           labels: {severity: critical}
           annotations:
-            summary: 'pool {{ $labels.pool }} is more than 95 % full'
-            description: '{{ $value | printf "%.0f" }} % of the addresses of pool {{ $labels.pool }} are in use.'
+            summary: 'pool {{ $labels.pool }} is more than 95 % full in {{ $labels.family }}'
+            description: '{{ $value | printf "%.0f" }} % of the {{ $labels.family }} addresses of pool {{ $labels.pool }} are in use.'
             runbook_url: docs/monitoring.md#metallbaddresspoolusage
-        - alert: ClarionServicePending
-          expr: max by (namespace, job, reason) (clarion_services_pending) > 0
+        - alert: ClarionLimitAlmostReached
+          expr: max by (namespace, job, kind, name, service_namespace, family) (clarion_limit_use_ratio) * 100 > 85
           for: 5m
           labels: {severity: warning}
           annotations:
-            summary: 'Services without an address ({{ $labels.reason }}): {{ $value }}'
+            summary: '{{ $labels.kind }} {{ $labels.name }} is {{ $value | printf "%.0f" }} % full in {{ $labels.family }}'
+            description: 'When it is full, the new Services of its namespaces wait. `clarion addresses -n NAMESPACE` lists what one has.'
+            runbook_url: docs/monitoring.md#clarionlimitalmostreached
+        - alert: ClarionServicePending
+          expr: max by (namespace, job, service_namespace, reason) (clarion_namespace_services_pending) > 0
+          for: 5m
+          labels: {severity: warning}
+          annotations:
+            summary: 'Services without an address in {{ or $labels.service_namespace "other namespaces" }} ({{ $labels.reason }}): {{ $value }}'
             description: 'They have been waiting for five minutes. `clarion explain` and their events show the reason.'
             runbook_url: docs/monitoring.md#clarionservicepending
         - alert: ClarionServiceNotAnnounced
@@ -3175,7 +3183,7 @@ spec:
           labels: {severity: critical}
           annotations:
             summary: 'Services whose addresses wait for your confirmation to be released: {{ $value }}'
-            description: 'A change would release many addresses at once, or all pools are gone. Restore the pools, or confirm the release.'
+            description: 'A change would take addresses from established Services, or all pools are gone. Undo it, or confirm the release.'
             runbook_url: docs/monitoring.md#clarionmassreleaseheld
         - alert: ClarionOtherAllocatorActive
           expr: max by (namespace, job) (clarion_other_allocator_active) == 1

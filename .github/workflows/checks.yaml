@@ -16,7 +16,7 @@ jobs:
       matrix:
         include: # A test compares these steps with those of .ci/run.
           - name: lint
-            steps: lint types 'earlier releases' 'kubectl and helm'
+            steps: lint types 'last release' 'kubectl and helm'
           - name: quick
             steps: >-
               'npm test' 'planted bugs, recent'
@@ -43,7 +43,7 @@ jobs:
     steps:
       - uses: actions/checkout@v5
         with:
-          fetch-depth: 0 # The tests of upgrades build earlier releases.
+          fetch-depth: 0 # The tests of upgrades build the last release.
           persist-credentials: false
       - uses: ./.github/actions/set-up
         with:

@@ -17,7 +17,7 @@ jobs:
       matrix:
         include: # A test compares these steps with those of .ci/run --full.
           - name: quick
-            steps: lint types 'earlier releases' 'kubectl and helm' 'npm test'
+            steps: lint types 'last release' 'kubectl and helm' 'npm test'
           - name: unit
             steps: >-
               'unit, the rest' 'unit, slow'
@@ -56,7 +56,7 @@ jobs:
     steps:
       - uses: actions/checkout@v5
         with:
-          fetch-depth: 0 # The tests of upgrades build earlier releases.
+          fetch-depth: 0 # The tests of upgrades build the last release.
           persist-credentials: false
       - uses: ./.github/actions/set-up
         with:

@@ -6,6 +6,7 @@ import { UNTIL_NOTICED_MS } from '../../test/kubernetes/connections/power-cut.ts
 import { type Harm, HELD_PER_ADDRESS, NEW_PER_SECOND } from '../../test/kubernetes/connections/traffic.ts'
 import { markMissed, replaceRow } from '../results/rows.ts'
 import type { HarmOfKind } from './deaths.ts'
+import { RETURN_WITHIN_MS } from './events.ts'
 import { TRAEFIK_VERSION } from './traefik.ts'
 import { WEEK } from './week.ts'
 
@@ -17,8 +18,8 @@ iptables mode, and one echo pod each. A client behind a Linux router uses three 
 holds ${HELD_PER_ADDRESS} connections, and opens ${NEW_PER_SECOND} new ones a second, with a deadline of 1 s. Every attempt has a fresh source port: a client that
 soon reuses the port of a failed attempt can fail again later than the table says.
 
-- Subjects: \`on\` is Clarion with early marking and no return. \`off\` has the chart's defaults. \`metallb\` is MetalLB's chart without FRR.
-  \`stay\` has \`moveOnCordon: false\`, and \`released\` is the last release with that value; its rows name its commit. \`bgp\` is the example of docs/bgp.md, with BIRD as the router.
+- Subjects: \`on\` is Clarion with early marking. \`off\` has the chart's defaults. \`metallb\` is MetalLB's chart without FRR.
+  \`released\` is the last release with its defaults; its rows name its commit. \`bgp\` is the example of docs/bgp.md, with BIRD as the router.
 - \`death\`: the node that owns the addresses loses power.
 - \`drain\`: that node is drained and uncordoned. It is not rebooted, and its echo pod stays.
 - \`update\`: the speakers are replaced one by one.
@@ -29,6 +30,7 @@ Cells have one figure for each run. The goal for \`on\`: the last failed connect
 The word \`week\` names the events below. Their client uses one IPv4 address of Traefik ${TRAEFIK_VERSION}, with policy Local. It speaks HTTP, and also starts four
 transfers of 3 s each second. A held connection that Traefik closes between two requests counts as no break. The benchmark builds Traefik's workload from
 the values in docs/recipes.md, with the readiness probe of its chart. A run ends with its event, so it can miss a later failback.
+The week's rows of \`off\` from commit f19f3d9b were measured with \`moveOnCordon: false\`, which is the default.
 
 - \`recipe\`: the DaemonSet of the manual is updated.
 - \`one-replica\`, \`two-replicas\`: a Deployment is updated, and each new pod starts on another node. \`scale-down\`: the owner's pod of two is removed.
@@ -39,6 +41,23 @@ the values in docs/recipes.md, with the readiness probe of its chart. A run ends
 
 | event | subject | new connections failed, worst address | last one started after (s) | open connections broken | times each, at most | transfers cut | measured |
 |---|---|---|---|---|---|---|---|
+`
+
+const UPKEEP_FILE = join(import.meta.dirname, '..', 'results', 'upkeep.md')
+const UPKEEP_HEAD = `# Upkeep of nodes
+
+\`npm run bench -- connections upkeep\` measures all rows again, and \`connections [SUBJECT…] EVENT…\` some. The cluster, the client and the subjects are
+those of [connections.md](connections.md): \`off\` is Clarion with its defaults. The client holds ${HELD_PER_ADDRESS} connections to each of six addresses with policy Local,
+one for each order of the three nodes, and opens a broken one again. It is watched until ${RETURN_WITHIN_MS / 1_000} s after the event.
+
+- \`cordons\`: each node in turn is cordoned and uncordoned.
+- \`join\`: the third node joins a cluster of two.
+- \`round\`: each node in turn is drained, all its processes get SIGTERM, and after 5 s it is off for 10 s.
+
+Cells have one figure for each run. The goals: \`cordons\` and \`join\` break no connection, and \`round\` breaks fewer than with MetalLB.
+
+| event | subject | connections broken | new connections failed, worst address | measured |
+|---|---|---|---|---|
 `
 
 const DEATHS_FILE = join(import.meta.dirname, '..', 'results', 'deaths.md')
@@ -85,6 +104,18 @@ export function keepDeathRows(death: string, subject: string, runs: readonly (re
   }
 }
 
+const nameSubject = (subject: string): string => (subject === 'released' ? `released ${RELEASED}` : subject)
+
+export function keepUpkeepRow(event: string, subject: string, runs: readonly Harm[]): void {
+  const mustBreakNone = event !== 'round' && ['on', 'off'].includes(subject)
+  const breaks = markMissed(runs.map((run) => run.breaks).join(', '), mustBreakNone && runs.some((run) => run.breaks > 0))
+  replaceRow(
+    { file: UPKEEP_FILE, head: UPKEEP_HEAD },
+    [event, nameSubject(subject)],
+    [breaks, runs.map(({ failed }) => failed).join(', ')],
+  )
+}
+
 export function keepRow(event: string, subject: string, runs: readonly Harm[]): void {
   const list = (figure: (harm: Harm) => string | number): string => runs.map(figure).join(', ')
   const lastFailures = list(({ failed, lastFailureMs }) => (failed === 0 ? '–' : (lastFailureMs / 1_000).toFixed(1)))
@@ -98,5 +129,5 @@ export function keepRow(event: string, subject: string, runs: readonly Harm[]): 
     list(({ breaksEach }) => breaksEach),
     event in WEEK ? list(({ cut }) => cut) : '–',
   ]
-  replaceRow({ file: FILE, head: HEAD }, [event, subject === 'released' ? `released ${RELEASED}` : subject], cells)
+  replaceRow({ file: FILE, head: HEAD }, [event, nameSubject(subject)], cells)
 }

@@ -15,12 +15,9 @@ import { installMetalLBsChart } from '../../test/kubernetes/metallb.ts'
 import { openShell } from '../../test/kubernetes/shell.ts'
 import { whyNoKubelets } from '../../test/kubernetes/why-no-kubelets.ts'
 
-const STAY_ON_CORDON = { speaker: { moveOnCordon: false } }
-
 export const SUBJECTS = {
   on: (cluster: KubeCluster): Promise<void> => installChart(cluster, OPTIONS_ON),
   off: (cluster: KubeCluster): Promise<void> => installChart(cluster, {}),
-  stay: (cluster: KubeCluster): Promise<void> => installChart(cluster, STAY_ON_CORDON),
   marking: installWithMarking,
   bgp: installWithBgp,
   released: installRelease,
@@ -67,7 +64,7 @@ async function installRelease(cluster: KubeCluster): Promise<void> {
   const release = earlierRelease(console.log)
   const image = imageOf(release)
   await Promise.all(cluster.nodes.map(({ machine }) => importImages(machine, image)))
-  await installChart(cluster, STAY_ON_CORDON, release.folder)
+  await installChart(cluster, {}, release.folder)
 }
 
 /** The client's router becomes the peer of the manual's example. */

@@ -122,6 +122,10 @@ prometheus:
       enabled: true
       labels:
         severity: critical
+    limitAlmostReached:
+      enabled: true
+      labels:
+        severity: warning
     servicePending:
       enabled: true
       labels:
@@ -207,7 +211,7 @@ controller:
   webhookMode: enabled
   # Only in Clarion. Keep each Service's IP in its annotation `status.clarion.dev/backup`, for backup tools. With `false` it is not read either.
   backupAnnotation: true
-  # Only in Clarion. How long a Service keeps an IP that an edit takes away, in case the next edit gives it back.
+  # Only in Clarion. How long a Service younger than an hour keeps an IP that an edit takes away. An older one keeps it until you confirm.
   releaseDelaySeconds: 10
   # Only in Clarion. More flags, such as `--webhook-http2`. They override those that the chart sets.
   extraArgs: []
@@ -298,12 +302,13 @@ speaker:
   fastFailureDetection: true
   # Only in Clarion. A silent node is lost after 0.35 s with `fast`, 0.7 s with `steady`, and 0.09 s with `fastest`.
   failoverProfile: fast
-  # Only in Clarion. The seconds for which a node must be healthy before its IPs fail back, or `never`.
-  failoverReturnAfter: 90
+  # Only in Clarion. With `preferred`, an IP fails back only to a node of preferredNodeSelectors, after 90 s. With a number of seconds,
+  # IPs also fail back to spread over the nodes, which breaks their connections. With `never`, none does.
+  failoverReturnAfter: preferred
   # Only in Clarion. While a speaker is replaced or restarted, another answers with that node's MAC address, so open connections survive.
   standInDuringUpdates: true
-  # Only in Clarion. Move a node's IPs when it is cordoned. With `false`, they stay until its speaker stops.
-  moveOnCordon: true
+  # Only in Clarion. Move a node's IPs when it is cordoned, for tools that drain a node and then cut its power.
+  moveOnCordon: false
   # Only in Clarion. Move IPs away from a node whose kube-proxy or IP forwarding fails. With `false`, the fault is only reported.
   moveWhenUnhealthy: true
   # Only in Clarion. The seconds within which each IP is announced again, for devices that forget it. 0 turns this off.
@@ -421,7 +426,7 @@ netbox:
 bgp:
   # Only in Clarion. Turn BGP off, so that speakers connect to no BGPPeer and get no RBAC permissions for BGP.
   ignore: false
-  # Only in Clarion. The Secrets that speakers may read for BGP passwords. `[]` allows none, and by default they may read all in the namespace.
+  # Only in Clarion. The Secrets that speakers may read for BGP passwords. `[]` allows none. By default they may read all in the namespace, or with NetBox those that BGPPeers name at the upgrade.
   passwordSecrets:
 
 # Only in Clarion, like the other kinds of objects. IPAddressPools by name, each with `spec`, `labels` and `annotations`. Install with `--wait`.

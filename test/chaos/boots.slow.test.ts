@@ -6,7 +6,7 @@ import { followOwners } from './follow-owners.ts'
 
 const NODES = ['n1', 'n2', 'n3']
 const [FIRST = '', SECOND = '', THIRD = ''] = inElectionOrder(ipOf('192.0.2.131'), NODES, rank)
-const SETTING = [...NODES.map((node) => `node ${node}`), 'service s1 ipv4', 'gateway ipv4']
+const SETTING = [...NODES.map((node) => `node ${node}`), 'service s1 ipv4', 'gateway ipv4', 'return-by-hash', 'move-on-cordon']
 const FAILBACK_MS = 100_000
 
 /** The best node has rebooted, and the second one has its address. */

@@ -255,10 +255,67 @@ describe('a node with the condition NetworkUnavailable', () => {
   })
 })
 
-describe('an address returns', () => {
+describe('with default settings an address stays on its node', () => {
+  test.each([
+    ['through a cordon', [], [`cordon ${FIRST}`]],
+    ['when a better node joins', [`stop ${FIRST}`], []],
+    ['when a Local Service gets a pod on a better node', ['local s1 all', `local s1 ${SECOND}`], []],
+  ])('%s', async (_, before, during) => {
+    const play = await begin(...THREE, ...before)
+    expect([await play(100_000, ...during), await play(100_000, ...end([...before.slice(-1), ...during]))]).toEqual([[], []])
+  })
+
+  test.each([
+    ['one network', []],
+    ['two networks', ['two-networks']],
+  ])('through blinks of the carrier that are 10 s apart, with %s', async (_, setting) => {
+    const play = await begin(...THREE, 'gateway ipv4', ...setting)
+    const cables = [`cable-out ${FIRST} lan`, ...(setting.length > 0 ? [`cable-out ${FIRST} cluster`] : [])]
+    const moves = []
+    for (const cable of cables)
+      for (const ms of [20, 100, 200]) moves.push(...(await play(ms, cable)), ...(await play(10_013, `end ${cable}`)))
+    expect(moves).toEqual([])
+  })
+
+  test('and moves at most once if the carrier is back just as the next node takes over', async () => {
+    for (let ms = 240; ms <= 360; ms += 20) {
+      const play = await begin(...THREE, 'gateway ipv4')
+      const moves = [...(await play(ms, `cable-out ${FIRST} lan`)), ...(await play(3_000, `end cable-out ${FIRST} lan`))]
+      expect([[], [SECOND]]).toContainEqual(moves)
+    }
+  })
+
+  test('but leaves a pulled cable within 0.4 s, and a loose one at its second blink', async () => {
+    const cable = `cable-out ${FIRST} lan`
+    expect(await (await begin(...THREE, 'gateway ipv4'))(400, cable)).toEqual([SECOND])
+    const play = await begin(...THREE, 'gateway ipv4')
+    const moves = []
+    for (let i = 0; i < 2; i++) moves.push([...(await play(200, cable)), ...(await play(200, `end ${cable}`))])
+    expect(moves).toEqual([[], [SECOND]])
+  })
+
+  test.each([[[]], [['local s1 all']]])('but leaves a node that shuts down at once, with %j', async (setting) => {
+    const play = await begin(...THREE, ...setting)
+    const shutdown = `shutting-down ${FIRST}`
+    expect([await play(400, shutdown), await play(100_000, `end ${shutdown}`)]).toEqual([[SECOND], []])
+  })
+
+  test('but returns to a preferred node after 90 s', async () => {
+    const play = await begin(...THREE, `prefer ${THIRD}`, `stop ${THIRD}`)
+    expect([await play(88_000, `end stop ${THIRD}`), await play(7_000)]).toEqual([[], [THIRD]])
+  })
+
+  test('but leaves a cordoned node whose speaker is killed, without a stand-in', async () => {
+    const play = await begin(...THREE, 'gateway ipv4', `cordon ${SECOND}`)
+    await play(1_000, `cordon ${FIRST}`)
+    expect(await play(2_500, `crash ${FIRST}`)).toEqual([THIRD])
+  })
+})
+
+describe('with failback by the hash an address returns', () => {
   test('only to a pod that has been ready for 90 s', async () => {
     const flap = [`local s1 ${SECOND}`]
-    const play = await begin(...TWO, 'local s1 all')
+    const play = await begin(...TWO, 'local s1 all', 'return-by-hash')
     await play(90_000)
     const moves = [await play(2_000, ...flap), await play(2_000, ...end(flap)), await play(2_000, ...flap)]
     expect([...moves, await play(88_000, ...end(flap)), await play(5_000)]).toEqual([[SECOND], [], [], [], [FIRST]])
@@ -268,7 +325,7 @@ describe('an address returns', () => {
     [1_000, [FIRST], []],
     [5_000, [], [FIRST]],
   ])('to a candidate that learns of its new Service %i ms late', async (lateMs, atOnce, later) => {
-    const play = await begin(...nodes(FIRST, SECOND))
+    const play = await begin(...nodes(FIRST, SECOND), 'return-by-hash')
     expect(await play(lateMs, `api-away ${FIRST}`, 'service s1 ipv4')).toEqual([SECOND])
     expect([await play(1_000, `end api-away ${FIRST}`), await play(100_000)]).toEqual([atOnce, later])
   })
@@ -292,8 +349,8 @@ test('a node without IPv6 answers for an IPv6 address only while no other node d
   expect([play.holder(), await play(2_000, `end stop ${second}`), await play(100_000)]).toEqual([first, [second], []])
 })
 
-test('with --move-on-cordon=false an address stays through the cordon and an update, and moves to an uncordoned node at the end', async () => {
-  const play = await begin(...THREE, 'stay-on-cordon')
+test('an address stays through the cordon and an update, and moves to an uncordoned node at the end', async () => {
+  const play = await begin(...THREE)
   expect(await play(100_000, `cordon ${FIRST}`, `cordon ${SECOND}`)).toEqual([])
   expect([await play(3_000, `replace ${FIRST}`), await play(3_000, `end replace ${FIRST}`)]).toEqual([[], []])
   expect(await play(1_000, `stop ${FIRST}`)).toEqual([THIRD])

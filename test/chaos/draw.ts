@@ -43,7 +43,7 @@ const LONG_WAIT_S = 100
 
 /**
  * A seventh of the histories have partial cuts, and a fifth a fault that lasts. Half of the others have faults that overlap, and half have one at a time. Most speakers that
- * stop or crash in two of five are replaced instead.
+ * stop or crash in two of five are replaced instead. In a third, nodes begin to shut down instead of being cordoned.
  */
 export function drawHistory(seed: number): History {
   const history = drawLayer2(seed)
@@ -72,15 +72,18 @@ function changeGateways(die: Dice, history: History): History {
 function drawLayer2(seed: number): History {
   const options = [
     ...(seed % 7 === 3 ? ['no-return'] : []),
+    ...(seed % 7 === 5 ? ['return-by-hash'] : []),
+    ...(seed % 31 < 5 ? ['prefer n1'] : []),
     ...(seed % 11 < 6 ? ['marking'] : []),
     ...(seed % 13 === 5 ? ['no-stand-in'] : []),
-    ...(seed % 17 < 3 ? ['stay-on-cordon'] : []),
+    ...(seed % 17 < 3 ? ['move-on-cordon'] : []),
     ...(seed % 19 < 5 ? ['switch-frames'] : []),
     ...(seed % 37 === 36 ? ['hundred-services'] : []),
   ]
   if (seed % 29 > 24) return [...options, ...drawPartialCuts(seed)]
   if (seed % 23 < 5) return [...options, ...drawLastingFaults(seed)]
-  const history = [...options, ...(seed % 8 < 4 ? drawFaults(seed) : drawSingleFaults(seed))]
+  const faults = seed % 8 < 4 ? drawFaults(seed) : drawSingleFaults(seed)
+  const history = [...options, ...(seed % 3 === 1 ? faults.map((line) => line.replace('cordon ', 'shutting-down ')) : faults)]
   const replaced = seed % 5 === 3 ? /\b(stop|crash) / : /\b(stop|pause) /
   return seed % 5 < 3 ? history : history.map((line) => line.replace(replaced, 'replace '))
 }

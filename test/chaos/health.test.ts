@@ -5,10 +5,13 @@ import { macOf } from './network.ts'
 
 const [GATEWAY, VIP] = ['gateway ipv4', '192.0.2.131']
 
+/** With these options IPs move most readily, so the tests also show that health holds such moves back. */
+const EAGER = ['return-by-hash', 'move-on-cordon']
+
 async function begin(count: number, ...setting: readonly string[]) {
   const events: string[] = []
   const states = new Map<string, unknown>()
-  const cluster = await settleOwners(count, setting, {
+  const cluster = await settleOwners(count, [...EAGER, ...setting], {
     onEffect(node, effect) {
       if (effect.do === 'record-node-event') events.push(`${effect.node} ${effect.type} ${effect.reason}`)
       if (effect.do === 'write-configuration-state') states.set(node, effect.health)

@@ -2,6 +2,9 @@
 import type { ServiceState } from '@clarion/core'
 import type { Ip } from '@clarion/inet'
 import { announcedCondition } from '../../packages/core/src/status/announced-condition.ts'
+import { findAbsences } from '../../packages/diagnosis/src/ownership/absences.ts'
+import { findAnswering } from '../../packages/diagnosis/src/ownership/answering.ts'
+import type { OwnerReport } from '../../packages/diagnosis/src/ownership/owners.ts'
 import { reportedPart } from '../../packages/diagnosis/src/reports/announcement-part.ts'
 import { type L2StatusView, serviceL2StatusSchema, viewL2Status } from '../../packages/kinds/src/metallb/service-l2-status.ts'
 import { type Service, servicesOf } from './cluster.ts'
@@ -38,6 +41,20 @@ interface Evidence {
   readonly pages: readonly ServiceState[]
 }
 
+/** Lists the owners that the pages name. No node counts as cut off here, because each side of a split LAN has a client. */
+function listOwners(pages: readonly ServiceState[]): readonly OwnerReport[] {
+  const testimonies = pages.map(({ node, version, service, addresses, interfaces }) => {
+    const answered = addresses.filter(({ owner, answered }) => owner === node && answered !== false)
+    return {
+      speaker: { node, version, missing: [], links: [], members: null, lost: [], movesSince: null },
+      addresses: new Map(answered.map((owned) => [owned.address, { ...owned, service, interfaces }])),
+      heardAt: Number.POSITIVE_INFINITY,
+    }
+  })
+  const reports = [...findAnswering(findAbsences([], testimonies)).values()].flat()
+  return reports.map((report) => ({ ...report, node: report.owner, standsInFor: report.standsInFor ?? null, from: 'speaker' }))
+}
+
 function* judgeNode({ facts }: World, node: string, { log, metrics }: Reports, evidence: Evidence): Iterable<Breach> {
   const { service, sights, statuses, pages } = evidence
   const lanLinks = cardsOf(facts, node).flatMap(({ name, network }) => (network === 'lan' ? [name] : []))
@@ -56,7 +73,7 @@ function* judgeNode({ facts }: World, node: string, { log, metrics }: Reports, e
     yield breach('WrongCondition', condition)
 
   const replies = pages.map((body) => ({ from: body.node, answer: { status: 200, body } }))
-  const explained = reportedPart(replies, statuses, '')
+  const explained = reportedPart(replies, { owners: listOwners(pages), nodes: [] }, statuses, '')
   const { owners, no } = 'silent' in explained ? { owners: [], no: explained.silent } : explained
   const explainedLinks = owners.flatMap((owner) => (owner.node === node ? owner.interfaces : []))
   if (onLan(explainedLinks) !== wire || (wire !== '' && no !== null)) yield breach('WrongExplain', no ?? owners)

@@ -1,5 +1,5 @@
 /**
- * The next hops of each router are exactly the nodes that should announce, and the path of a cordoned node loses before the MED is compared.
+ * The next hops of each router are exactly the nodes that should announce, and the path of a drained node loses before the MED is compared.
  * Each speaker decides alone, so its own view counts.
  */
 import { mayAnswer, servicesOf } from './cluster.ts'
@@ -30,12 +30,13 @@ export function judgeRoutes(world: World, router: string, address: string, paths
     return { kind: 'WrongNextHops', text: `${router} sends ${address} to ${seen}; ${wanted} should announce it` }
 
   const isDrained = (node: string) =>
-    viewOf(node).has('cordon', node) && servicesOf(viewOf(node)).some(({ ips, isLocal }) => ips.includes(address) && !isLocal)
+    (viewOf(node).has('shutting-down', node) && !facts.has('released', node)) ||
+    (viewOf(node).has('cordon', node) && servicesOf(viewOf(node)).some(({ ips, isLocal }) => ips.includes(address) && !isLocal))
   const equal = paths.find((path) => isDrained(nodeOf(path)) && path.localPref >= 100 && path.pathLength <= 1)
   return (
     equal && {
       kind: 'NotLowered',
-      text: `${nodeOf(equal)} is cordoned, and its path to ${address} at ${router} is as good as any`,
+      text: `${nodeOf(equal)} is cordoned or shutting down, and its path to ${address} at ${router} is as good as any`,
     }
   )
 }

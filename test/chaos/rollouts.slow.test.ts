@@ -16,7 +16,7 @@ async function begin(options: readonly string[], facts: readonly string[]) {
   return { play, stage }
 }
 
-describe.each([[[]], [['stay-on-cordon']]])('with the options %j', (options) => {
+describe.each([[[]], [['move-on-cordon']]])('with the options %j', (options) => {
   test.each([[[]], [[`cordon ${OLD}`, `cordon ${READY}`]], [[`cordon ${READY}`]], [[`network-unavailable ${READY}`]]])(
     'the address goes to the ready pod at once, and returns when its node dies, beside %j',
     async (facts) => {

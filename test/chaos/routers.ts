@@ -35,6 +35,5 @@ export function peersOf(facts: Facts): readonly { readonly metadata: object; rea
   })
 }
 
-/** The last release does not know the annotation, and must dial nobody. */
 export const dials = (facts: Facts, node: string, router: string): boolean =>
-  hasOwnPeers(facts) || (nextRoutersOf(facts, node).includes(router) && !facts.has('released', node))
+  hasOwnPeers(facts) || nextRoutersOf(facts, node).includes(router)

@@ -63,7 +63,7 @@ test.each(['chatter', 'two-networks', 'overlay', 'tunnel', `power-off ${THIRD}`,
 )
 
 test('the new speaker takes its address back whatever its rank, and no better candidate takes it meanwhile', async () => {
-  const lan = await begin(...THREE, `stop ${FIRST}`, `stop ${SECOND}`)
+  const lan = await begin(...THREE, 'return-by-hash', `stop ${FIRST}`, `stop ${SECOND}`)
   await lan.play(5_000, `end stop ${SECOND}`)
   await lan.play(60_000, `end stop ${FIRST}`, `cordon ${FIRST}`)
   await lan.play(1_000, `replace ${THIRD}`)
@@ -120,7 +120,7 @@ describe('the stand-in announces its own MAC', () => {
   test.each([
     ['MemberLost', 400, `power-off ${FIRST}`],
     ['MemberLost', 400, `cable-out ${FIRST} cluster`],
-    ['HolderUnfit', 200, `cordon ${FIRST}`],
+    ['HolderUnfit', 200, `shutting-down ${FIRST}`],
     ['HolderUnfit', 200, `local s1 ${SECOND},${THIRD}`],
     ['AddressClaimed', 200, 'foreign s1'],
   ])('%s, within %i ms after %s', async (reason, ms, change) => {
@@ -178,7 +178,7 @@ describe('the address moves with an announcement', () => {
     ['without the option', ['no-stand-in'], [`replace ${FIRST}`]],
     ['after SIGTERM without the deletion of the pod', [], [`stop ${FIRST}`]],
     ['after a crash without the option', ['no-stand-in'], [`crash ${FIRST}`]],
-    ['from a cordoned node', [], [`cordon ${FIRST}`, `replace ${FIRST}`]],
+    ['from a cordoned node, with the option', ['move-on-cordon'], [`cordon ${FIRST}`, `replace ${FIRST}`]],
   ])('%s', async (_, setting, changes) => {
     const lan = await begin(...THREE, ...setting)
     expect(await lan.play(2_500, ...changes)).toEqual([SECOND])
@@ -187,9 +187,10 @@ describe('the address moves with an announcement', () => {
 
 test.each([
   ['no-return', SECOND],
-  ['chatter', FIRST],
+  ['chatter', SECOND],
+  ['return-by-hash', FIRST],
 ])('the node that answers 100 s after a cordon has ended, with %s: %s', async (setting, node) => {
-  const lan = await begin(...THREE, setting)
+  const lan = await begin(...THREE, 'move-on-cordon', setting)
   await lan.play(1_000, `cordon ${FIRST}`)
   await lan.play(100_000, `end cordon ${FIRST}`)
   expect(await lan.ask()).toEqual([node])

@@ -4,7 +4,7 @@ import { settleOwners } from './follow-owners.ts'
 import { macOf } from './network.ts'
 
 test('a node that was isolated waits 90 s before it takes an address back, although it never lost that address', async () => {
-  const { play, nodes } = await settleOwners(3, ['two-networks', 'listed-interface', 'stop n3'])
+  const { play, nodes } = await settleOwners(3, ['two-networks', 'listed-interface', 'stop n3', 'return-by-hash'])
   const [best, owner] = nodes
   await play(80_000, `end stop ${best}`)
   await play(2_000, `cable-out ${best} cluster`)

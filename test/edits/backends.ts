@@ -12,7 +12,7 @@ import { ApiFacts } from '../../packages/kube/src/facts/api-facts.ts'
 import type { VirtualClock } from '../../packages/memberlist-ts/src/net/virtual-clock.ts'
 import { idOf, NAMESPACE } from '../plan/stage.ts'
 import { endpointsYaml, nodeYaml } from '../sim/manifests.ts'
-import { manifestsOf, NODES, type Site, type Write } from './site.ts'
+import { NODES, type Site, splitByAge, type Write } from './site.ts'
 
 export interface Backend {
   readonly clock: VirtualClock
@@ -32,6 +32,7 @@ export interface Backend {
   awaitLeader(): Promise<void>
 }
 
+const ESTABLISHED_AGE_MS = 2 * 3_600_000
 const NEVER_MS = 1e9
 /** A new controller waits for the Lease of a killed one to expire. */
 const MAX_ELECTION_MS = 20_000
@@ -39,20 +40,27 @@ const MAX_ELECTION_MS = 20_000
 const listEndpoints = ({ services }: Site): readonly string[] =>
   Object.entries(services).map(([name, { namespace }]) => endpointsYaml(`${namespace}/${name}`, [NODES[0]]))
 
+function install(site: Site, clock: VirtualClock, write: (write: Write) => void): void {
+  const { old, young } = splitByAge(site)
+  for (const manifest of old) write({ verb: 'apply', manifest })
+  clock.sleep(ESTABLISHED_AGE_MS)
+  for (const manifest of young) write({ verb: 'apply', manifest })
+}
+
 export function openFolderBackend(site: Site): Backend {
   const sim = simulate({ nodes: NODES, heartbeats: false, askEveryMs: NEVER_MS })
   const { clock, folder, nodes, lines } = sim
   const ages = new Map<string, string>()
   const write = ({ verb, manifest }: Write): void => {
     const id = idOf(manifest)
-    const creationTimestamp = ages.get(id) ?? new Date((ages.size + 1) * 1_000).toISOString()
+    const creationTimestamp = ages.get(id) ?? new Date(clock.now() + (ages.size + 1) * 1_000).toISOString()
     ages.set(id, creationTimestamp)
     const text = JSON.stringify({ ...manifest, metadata: { ...manifest.metadata, creationTimestamp } })
     folder.write(id, verb === 'apply' ? text : undefined)
   }
   for (const { name, ip } of nodes.values()) folder.write(name, nodeYaml(name, ip, { name }))
   folder.write('endpoints', listEndpoints(site).join('---\n'))
-  for (const manifest of manifestsOf(site)) write({ verb: 'apply', manifest })
+  install(site, clock, write)
   sim.startController()
   for (const node of NODES) sim.startSpeaker(node, false)
   return {
@@ -83,8 +91,8 @@ export function openApiBackend(site: Site): Backend {
     if (verb === 'apply') admin.apply(manifest.kind as Kind, key, object)
     else admin.delete(manifest.kind as Kind, key)
   }
-  for (const manifest of [...manifestsOf(site), ...listEndpoints(site).map((text) => parse(text))])
-    write({ verb: 'apply', manifest })
+  install(site, clock, write)
+  for (const text of listEndpoints(site)) write({ verb: 'apply', manifest: parse(text) })
   let controller: ControllerProcess = cluster.startController()
   const speakers = new Map<string, SpeakerProcess>(
     cluster.nodes.map((node) => [node.name, cluster.startSpeaker(node, ['--fast-failure-detection=false'], false)]),

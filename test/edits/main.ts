@@ -1,14 +1,19 @@
-/** `npm run test:edits -- [--seed N] [--count EDITS] [--api] [--digest | --show]`: plays random edits, and prints each breach. */
+/** The program behind `npm run test:edits`. */
 import { createHash } from 'node:crypto'
-import { inspect, parseArgs } from 'node:util'
+import { inspect } from 'node:util'
 import { renderPlan } from '../../packages/cli/src/commands/plan/render.ts'
 import { PLAIN } from '../../packages/cli/src/output/paint.ts'
+import { readArguments } from '../../scripts/arguments.ts'
 import { type Backend, openApiBackend, openFolderBackend } from './backends.ts'
 import { EDITS_PER_SEED, type Played, playEdits } from './play.ts'
 import type { Site } from './site.ts'
 import type { Sight } from './stage.ts'
 
-const { values } = parseArgs({
+const USAGE = `npm run test:edits -- [--seed N] [--count EDITS] [--api] [--digest | --show]
+
+Plays random edits of the configuration, and prints each breach (test/README.md#random-edits).`
+
+const { values } = readArguments(USAGE, {
   options: {
     seed: { type: 'string', default: '1' },
     count: { type: 'string', default: '1000' },

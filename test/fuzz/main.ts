@@ -6,10 +6,10 @@ import { execFileSync, spawnSync } from 'node:child_process'
 import { existsSync, globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, relative } from 'node:path'
-import { parseArgs } from 'node:util'
 import { cacheFolder } from '@clarion/lab/machine/cache-folder'
 import { installFromConda } from '@clarion/lab/machine/conda'
 import { build } from 'esbuild'
+import { readArguments } from '../../scripts/arguments.ts'
 import { ROOT, TOOL_ENV } from '../../scripts/tools.ts'
 
 const VERSION = '4.0.0'
@@ -71,10 +71,17 @@ function fuzz(target: string, seconds: string, work: string): boolean {
   return hasPassed
 }
 
-const { values, positionals } = parseArgs({ allowPositionals: true, options: { seconds: { type: 'string', default: '20' } } })
+const USAGE = `npm run test:fuzz -- [--seconds N] [TARGET…]
+
+Fuzzes the parsers, by default each for 20 s. The targets are ${Object.keys(VECTORS).join(', ')}.`
+
+const { values, positionals } = readArguments(USAGE, {
+  allowPositionals: true,
+  options: { seconds: { type: 'string', default: '20' } },
+})
 const targets = positionals.length > 0 ? [...new Set(positionals)] : Object.keys(VECTORS)
 if (!/^[1-9]\d*$/.test(values.seconds) || !targets.every((target) => Object.hasOwn(VECTORS, target))) {
-  console.error(`usage: npm run test:fuzz -- [--seconds N] [${Object.keys(VECTORS).join('|')}]…`)
+  console.error(`Usage: ${USAGE}`)
   process.exit(2)
 }
 if (!existsSync(JAZZER)) {

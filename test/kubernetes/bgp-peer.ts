@@ -11,9 +11,10 @@ import { openShell } from './shell.ts'
 export const POOL = '203.0.113.16/28'
 export const PASSWORD = 'only-for-this-test'
 
-export async function installWithPeer(cluster: KubeCluster, peerAddress: string): Promise<void> {
+export async function installWithPeer(cluster: KubeCluster, peerAddress: string, speaker: object = {}): Promise<void> {
   const peer = { myASN: 64512, peerASN: 64500, peerAddress, bfdProfile: 'tor', passwordSecret: { name: 'tor' } }
   const values = {
+    speaker,
     addressPools: { routed: { spec: { addresses: [POOL] } } },
     bgpAdvertisements: { routed: { spec: { ipAddressPools: ['routed'] } } },
     bfdProfiles: { tor: {} },

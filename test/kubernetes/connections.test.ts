@@ -1,4 +1,4 @@
-/** Stand-in, no return and early marking, installed by Helm and judged by the connections of a client behind a router. */
+/** Stand-in and early marking, installed by Helm and judged by the connections of a client behind a router. */
 import assert from 'node:assert/strict'
 import { after, afterEach, before, beforeEach, describe, test } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -31,6 +31,7 @@ import {
 import { type Harm, HELD_PER_ADDRESS, NO_HARM, startTraffic, type Traffic } from './connections/traffic.ts'
 import { type MarkWatch, watchMarks, watchNeighbours } from './connections/witnesses.ts'
 import { POD_RANGE } from './containerd.ts'
+import { EXCLUDED } from './in-use.ts'
 import type { ProxyMode } from './kube-proxy.ts'
 import { assertDoctorFindsOnlyLosses, openShell } from './shell.ts'
 import { whyNoKubelets } from './why-no-kubelets.ts'
@@ -40,7 +41,7 @@ const MARKED_WITHIN_MS = 12_000
 const MOVED_WITHIN_MS = 1_600
 /** Kubernetes alone needs 40 s or more. */
 const BEFORE_KUBERNETES_MS = 30_000
-const PAST_DEFAULT_RETURN_MS = 95_000
+const PAST_FAILBACK_MS = 95_000
 /** A fault of this length gives the controllers time for several verdicts. */
 const OUTAGE_MS = 4_000
 /** A stand-in gives up when one client asks three times in 10 s. */
@@ -48,7 +49,7 @@ const EXPIRE_EVERY_MS = 8_000
 
 /** Updates go faster with this probe, and leave a new speaker less time before the next one stops. */
 const readinessProbe = { initialDelaySeconds: 1, periodSeconds: 1 }
-const VALUES = { ...OPTIONS_ON, speaker: { ...OPTIONS_ON.speaker, readinessProbe } }
+const VALUES = { ...OPTIONS_ON, speaker: { readinessProbe } }
 const skip = whyNoKubelets() ?? false
 
 let cluster: KubeCluster
@@ -64,14 +65,21 @@ describe('connections, kube-proxy in mode iptables', { skip, timeout: 900_000 },
   useSite('iptables')
   testMainCases()
 
-  test('cordon and uncordon break connections once, and a long stand-in afterwards breaks none', async () => {
+  test('a cordon breaks no connection, an exclusion breaks them once, and a long stand-in afterwards breaks none', async () => {
+    const cordoned = await traffic.measureHarm(async () => {
+      for (const verb of ['cordon', 'uncordon']) {
+        await cluster.kubectl(`${verb} ${owner.name}`)
+        await traffic.waitForCalm()
+      }
+    })
+    assert.deepEqual(cordoned, NO_HARM)
     const moved = await traffic.measureHarm(async () => {
-      await cluster.kubectl(`cordon ${owner.name}`)
+      await cluster.kubectl(`label node ${owner.name} ${EXCLUDED}=true`)
       await waitForNextOwner()
-      await cluster.kubectl(`uncordon ${owner.name}`)
+      await cluster.kubectl(`label node ${owner.name} ${EXCLUDED}=false --overwrite`)
     })
     assertOneMove(moved)
-    const pastReturn = sleep(PAST_DEFAULT_RETURN_MS)
+    const pastReturn = sleep(PAST_FAILBACK_MS)
     const next = await waitForNextOwner()
     const neighbours = await watchNeighbours(cluster.lan.watcher, addresses, lifetime)
     const stayed = await traffic.measureHarm(async () => {

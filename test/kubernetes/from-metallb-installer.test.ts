@@ -19,7 +19,7 @@ import { copyCommands } from '../apiserver/metallb/printed-steps.ts'
 import { answerers, POOL_MANIFEST, waitForAddress } from './clarion.ts'
 import type { KubeCluster } from './cluster.ts'
 import { ADDRESS } from './echo.ts'
-import { BACK_WITHIN, type InUse, openInUse } from './in-use.ts'
+import { type InUse, openInUse } from './in-use.ts'
 import { bringImages, CONFIGURED_WITHIN, SILENCE_BACK } from './metallb.ts'
 import { assertDoctorPasses, openShell, type Shell } from './shell.ts'
 import { whyNoKubelets } from './why-no-kubelets.ts'
@@ -73,13 +73,12 @@ for (const version of [METALLB_VERSION, OLD_METALLB_VERSION] as const)
     /** The webhook works, a new Service gets an IP, and one selected node answers for each IP. */
     const assertServed = async (name: string) => {
       const { cluster } = use
-      await use.ownerAnswers(BACK_WITHIN)
       assert.deepEqual((await get('pods -l component=speaker', 'spec.nodeName')).split(' ').sort(), edgeNodesOf(cluster))
       const editPool = () => cluster.kubectl(`-n ${THEIRS} label ipaddresspool lan ${name}=yes`)
       await eventually('the webhook to answer', () => editPool().then(Boolean, () => false), CONFIGURED_WITHIN)
       await cluster.kubectl(`expose deployment echo --name=${name} --type=LoadBalancer --port=80`)
       addresses.push(await waitForAddress(cluster.kubectl, name))
-      for (const address of addresses)
+      for (const address of [use.echo.address, ...addresses])
         await eventually(`one node to answer for ${address}`, async () => (await answerers(cluster, address)).length === 1)
     }
 

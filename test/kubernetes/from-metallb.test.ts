@@ -83,10 +83,10 @@ for (const [version, what, isHalted] of [
     let shell: Shell
     const images = () =>
       use.cluster.kubectl.run(['-n', NAMESPACE, 'get', 'pods', '-o', 'jsonpath={.items[*].spec.containers[*].image}'])
-    /** The address has the same owner as before, and another Service gets one. */
+    /** One node answers for the address, and another Service gets one. Clarion leaves the address where the rollout has put it. */
     const served = async (another: string) => {
       const { kubectl } = use.cluster
-      await use.ownerAnswers(BACK_WITHIN)
+      await eventually('one node to answer', async () => (await answerers(use.cluster, use.echo.address)).length === 1)
       assert.equal(await waitForAddress(kubectl, 'echo'), use.echo.address)
       await kubectl(`create service loadbalancer ${another} --tcp=80`)
       await waitForAddress(kubectl, another)

@@ -103,7 +103,7 @@ describe('the health of nodes, in layer 2 and with BGP', { skip, timeout: 1_800_
   before(async () => {
     cluster = await openCluster('nftables', { hasDefaultTimers: true })
     const { kubectl, lan, lifetime } = cluster
-    await installWithPeer(cluster, lan.watcher.ip)
+    await installWithPeer(cluster, lan.watcher.ip, { failoverReturnAfter: 90 }) // Each test needs the IP on its first node.
     await kubectl.apply(`${POOL_MANIFEST}spec: {ipAddressPools: [lan]}\n`)
     const router = await startBird(cluster)
     echo = await exposeEcho(cluster)

@@ -69,17 +69,14 @@ describe('a cluster in use', { skip: whyNoKubelets() ?? false, timeout: 900_000 
     await use.losesNothing('label removed', () => label(`${EXCLUDED}-`, owner))
   })
 
-  test('the owner is cordoned, and drained: the next one answers until the owner is back', async () => {
-    const { owner, next } = use.echo
+  test('the owner is cordoned, and drained: it goes on answering', async () => {
+    const { owner } = use.echo
     await kubectl('create deployment ballast --image=localhost/web:1 --replicas=6')
     await kubectl('rollout status deployment/ballast --timeout=60s')
     const there = ['get', 'pods', '-l', 'app=ballast', '-o', 'name', '--field-selector', `spec.nodeName=${owner.name}`]
     assert.notEqual(await kubectl.run(there), '')
     const drain = `drain ${owner.name} --ignore-daemonsets --delete-emptydir-data --timeout=60s`
-    await use.losesNothing('drain', async () => {
-      const since = epoch()
-      await Promise.all([kubectl(drain), use.stream.answeredBy(next, since, MOVED_WITHIN)])
-    })
+    await use.nothingMoves('drain', () => kubectl(drain))
     assert.equal(await kubectl.run(there), '')
     await kubectl(`uncordon ${owner.name}`)
     await kubectl('delete deployment ballast')

@@ -53,7 +53,7 @@ describe('clarion, on a folder with a controller and two speakers', { skip: whyN
   after(() => lifetime.end())
 
   test('explains which node answers for a Service, since when and why, from its speaker', () => {
-    const { output, code } = clarion(heir(), 'explain', 'service', WEB)
+    const { output, code } = clarion(owner(), 'explain', 'service', WEB)
     assert.equal(code, 0, output)
     assert.match(output, new RegExp(`keeps ${ADDRESS} of pool lan`))
     assert.match(
@@ -69,7 +69,7 @@ describe('clarion, on a folder with a controller and two speakers', { skip: whyN
     assert.equal(code, 0, output)
     assert.match(
       output,
-      new RegExp(`as ServiceL2Status objects reported at .*\\n {2}${owner().name} announces ${ADDRESS} on eth0 with ARP\\n`),
+      new RegExp(`as ServiceL2Status objects reported at .*\\n {2}${owner().name} announces ${ADDRESS} on eth0 with ARP[,\\n]`),
     )
     assert.match(output, /127\.0\.0\.1:17472 did not answer: no speaker listens there/)
   })
@@ -145,8 +145,8 @@ describe('clarion, on a folder with a controller and two speakers', { skip: whyN
     const announcement = explained()
     const [{ address, node, because, member }] = announcement.owners
     assert.deepEqual([address, node, because, member], [ADDRESS, heir().name, 'MemberLost', owner().name])
-    const [, second] = announcement.candidates
-    assert.deepEqual([second.node, second.standing], [heir().name, 'Owner'])
+    const [first] = announcement.candidates
+    assert.deepEqual([first.node, first.rank, first.standing], [heir().name, 2, 'Owner'])
   })
 
   test('an unknown word gives one sentence and code 2', () => {

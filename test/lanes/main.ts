@@ -1,18 +1,20 @@
-/**
- *     main.ts                                        `npm test`: the quick suite of the lanes `unit` and `lan`
- *     main.ts PATH… [OPTION…]                        these files or folders, each in its lane
- *     main.ts LANE [--quick|--rest|--slow] [NAME…]   one lane
- *
- * The lane `unit` hands other options to Jest.
- */
+/** The program behind `npm test` and `npm run test:LANE`. */
+
 import { basename, relative, resolve } from 'node:path'
 import { yargsOptions } from 'jest-cli'
+import { answerHelp } from '../../scripts/arguments.ts'
 import { ROOT } from '../../scripts/tools.ts'
 import { LANES } from './lanes.ts'
 import { canRunHere, findTestFiles, SUITE_ENV, type Suite, type TestFile } from './suites.ts'
 import { addTallies, formatTally, NO_TESTS, type Tally } from './tally.ts'
 
 const SUITE_OPTIONS: readonly Suite[] = ['quick', 'rest', 'slow']
+
+answerHelp(`npm test                                               the quick suite of the lanes unit and lan
+       npm test -- PATH… [OPTION…]                            these files or folders, each in its lane
+       npm run test:LANE -- [--quick|--rest|--slow] [NAME…]   one lane: ${Object.keys(LANES).join(', ')}
+
+The lane unit hands other options to Jest.`)
 
 const words = process.argv.slice(2)
 const only = Object.keys(LANES).find((name) => name === words[0])

@@ -40,15 +40,15 @@ export const ALLOCATION_MUTANTS: readonly Mutant[] = [
   {
     name: 'one address is chosen for two reservations',
     file: 'packages/core/src/allocate/chosen-addresses.ts',
-    find: '    position.pool.take(position.block, position.offset)\n',
+    find: '  position.pool.take(position.block, position.offset)\n',
     replace: '',
     tests: ['packages/core/src/allocate/model-reserved'],
   },
   {
     name: 'a bound Service waits on when its reservation has expired',
     file: 'packages/core/src/allocate/find-address.ts',
-    find: 'if (isExpired(reservation, now) || !spans',
-    replace: 'if (!spans',
+    find: '    if (isExpired(reservation, request.now)) continue\n',
+    replace: '',
     tests: ['packages/core/src/allocate/model-reserved'],
   },
   {
@@ -90,8 +90,8 @@ export const ALLOCATION_MUTANTS: readonly Mutant[] = [
   {
     name: 'a plan sees the externalIPs of all edits from its start',
     file: 'packages/cli/src/predict/simulation.ts',
-    find: '{ ...this.#scene.after, services }',
-    replace: 'this.#scene.after',
+    find: '{ ...this.#scene.after, services, ',
+    replace: '{ ...this.#scene.after, ',
     tests: ['test/plan/prediction'],
   },
   {

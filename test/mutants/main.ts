@@ -6,7 +6,7 @@
  * tests are stopped, and the rest is named.
  */
 import { availableParallelism } from 'node:os'
-import { parseArgs } from 'node:util'
+import { readArguments } from '../../scripts/arguments.ts'
 import { findRecentFiles } from '../lanes/changed-files.ts'
 import { formatTally } from '../lanes/tally.ts'
 import type { Mutant } from './mutant.ts'
@@ -15,7 +15,11 @@ import { copyTree, findFalseAlarms, plantBug } from './run/plant.ts'
 
 const MAX_COPIES = 4
 
-const { values, positionals: parts } = parseArgs({
+const USAGE = `npm run test:mutants -- [--recent] [--seconds N] [PART…]
+
+Plants the bugs with PART in their name or path, by default all, and expects a failing test for each.`
+
+const { values, positionals: parts } = readArguments(USAGE, {
   allowPositionals: true,
   options: { recent: { type: 'boolean' }, seconds: { type: 'string', default: 'Infinity' } },
 })

@@ -7,12 +7,14 @@ import { FAILOVER_MUTANTS } from './failover.ts'
 import type { Mutant } from './mutant.ts'
 import { OUTAGE_MUTANTS } from './outages.ts'
 import { SOCKET_MUTANTS } from './sockets.ts'
+import { VIEW_MUTANTS } from './views.ts'
 
 const LISTS = {
   'allocation.ts': ALLOCATION_MUTANTS,
   'failover.ts': FAILOVER_MUTANTS,
   'outages.ts': OUTAGE_MUTANTS,
   'sockets.ts': SOCKET_MUTANTS,
+  'views.ts': VIEW_MUTANTS,
 }
 
 export const MUTANTS: readonly Mutant[] = Object.values(LISTS).flat()

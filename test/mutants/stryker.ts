@@ -5,8 +5,8 @@
 import { execFileSync, spawnSync } from 'node:child_process'
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { parseArgs } from 'node:util'
 import { cacheFolder } from '@clarion/lab/machine/cache-folder'
+import { readArguments } from '../../scripts/arguments.ts'
 import { JEST_FLAGS, ROOT, TOOL_ENV } from '../../scripts/tools.ts'
 import { findImportingTests, selectNearestTests } from '../lanes/affected.ts'
 import { findChangedLines } from '../lanes/changed-files.ts'
@@ -18,7 +18,11 @@ const HOME = cacheFolder('stryker', VERSION)
 const MODULES = join(HOME, 'node_modules', '@stryker-mutator')
 const STRYKER = join(HOME, 'node_modules', '.bin', 'stryker')
 
-const { values, positionals } = parseArgs({ allowPositionals: true, options: { 'all-tests': { type: 'boolean' } } })
+const USAGE = `npm run test:stryker -- [--all-tests] [COMMIT]
+
+Mutates the lines that differ from the commit, by default HEAD, and prints each mutation that no test notices.`
+
+const { values, positionals } = readArguments(USAGE, { allowPositionals: true, options: { 'all-tests': { type: 'boolean' } } })
 const [base = 'HEAD'] = positionals
 const changed = findChangedLines(base)
 const mutate = changed.filter(

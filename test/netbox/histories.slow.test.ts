@@ -7,7 +7,7 @@ import { playDrill } from './drill.ts'
 import { History } from './history.ts'
 
 const FIRST_SEED = Number(process.env.NETBOX_SEED ?? 1)
-const HISTORIES = Number(process.env.NETBOX_HISTORIES ?? (process.env.CLARION_LONG ? 100 : 6))
+const HISTORIES = Number(process.env.NETBOX_HISTORIES ?? (process.env.CLARION_LONG ? 100 : 12))
 const STEPS = 60
 const OF_HISTORIES = [
   'assigned',

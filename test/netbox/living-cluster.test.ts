@@ -64,49 +64,47 @@ describe('the address of a node', () => {
   })
 })
 
-describe('an address that waits for a deleted Service in a full quota', () => {
-  test.each(['old', 'dual', 'http https'])('is named, and gives way after five minutes: %s', async (former) => {
-    const { site, saved, create } = await rebuild(former)
-    const name = former === 'dual' ? 'dual2' : 'new'
-    await limit(site, 1)
-    expect(renderRestore(await site.restore(saved))).toContain('Its claim counts in the full quota team')
-    await create(name)
-    await site.sim.after(4 * MINUTE)
-    const said = site.sim.folder.events.at(-1)?.message
-    expect([site.addressesOf(name), said]).toEqual([
-      [],
-      expect.stringMatching(/claim of 192.0.2.1 waits for shop\/\w+, and is released at/),
-    ])
-    await site.sim.after(MINUTE)
-    expect(site.addressesOf(name)).toHaveLength(former === 'dual' ? 2 : 1)
-    expect(site.sim.folder.facts.claims.size).toBe(site.addressesOf(name).length)
-  })
+test.each(['web', 'other'])('a restore keeps an address for a day, although it is in cool-down for %s', async (last) => {
+  const { site, saved, create } = await rebuild('web', 1)
+  await create(last)
+  await site.remove(last)
+  expect((await site.restore(saved)).addresses).toMatchObject([
+    { result: 'Awaited', message: expect.stringContaining('within a day') },
+  ])
+  await site.sim.after(60 * MINUTE)
+  await create('newcomer web')
+  expect(tableOf(site)).toEqual({ newcomer: '', web: at(1) })
+})
 
-  test('gives way only as far as the quota needs it', async () => {
+describe('an address that waits for a deleted Service in a full quota', () => {
+  test.each(['old', 'dual', 'http https'])(
+    'is named, and the Service is served once its claim is deleted: %s',
+    async (former) => {
+      const { site, saved, create } = await rebuild(former)
+      const name = former === 'dual' ? 'dual2' : 'new'
+      await limit(site, 1)
+      expect(renderRestore(await site.restore(saved))).toContain('Its claim counts in the full quota team')
+      await create(name)
+      await site.sim.after(60 * MINUTE)
+      expect(site.addressesOf(name)).toEqual([])
+      for (const _ of former === 'dual' ? ['ipv4', 'ipv6'] : ['ipv4']) {
+        const [, claim] = /kubectl delete addressclaim (\S+)$/.exec(site.sim.folder.events.at(-1)?.message ?? '') ?? []
+        site.sim.folder.removeState(`.clarion/controller/addressclaims/${claim}.yaml`)
+        await site.sim.after(1_000)
+      }
+      expect(site.addressesOf(name)).toHaveLength(former === 'dual' ? 2 : 1)
+    },
+  )
+
+  test('stays for its Service for the whole day, and then gives way', async () => {
     const { site, saved, create } = await rebuild('mail web')
     await limit(site, 2)
     await site.restore(saved)
-    await site.sim.after(6 * MINUTE)
-    await create('new web mail')
-    expect(tableOf(site)).toEqual({ new: at(1), web: at(2), mail: '' })
-  })
-
-  test('gives way in the order of names, so a dual-stack Service does not cost two others an address', async () => {
-    const { site, saved, wanted, create } = await rebuild('dual2 dual1')
-    await limit(site, 2)
-    await site.restore(saved)
-    await site.sim.after(6 * MINUTE)
-    await create('dual3 dual2')
-    expect(tableOf(site)).toEqual({ dual3: wanted.dual1, dual2: wanted.dual2 })
-  })
-
-  test('gives way only in the family that is needed', async () => {
-    const { site, saved, create } = await rebuild('dual')
-    await limit(site, 1)
-    await site.restore(saved)
-    await site.sim.after(6 * MINUTE)
-    await create('new')
-    expect([tableOf(site), [...site.sim.folder.facts.claims.keys()].sort()]).toEqual([{ new: at(1) }, [at(1), '2001:db8::1']])
+    await site.sim.after(23 * 60 * MINUTE)
+    await create('new web')
+    expect(tableOf(site)).toEqual({ new: '', web: at(2) })
+    await site.sim.after(60 * MINUTE)
+    expect(tableOf(site)).toEqual({ new: at(3), web: at(2) })
   })
 
   test('stays if one of its sharers is back', async () => {
@@ -116,7 +114,7 @@ describe('an address that waits for a deleted Service in a full quota', () => {
     await create('http')
     await site.sim.after(6 * MINUTE)
     await create('new')
-    expect(site.sim.folder.events.at(-1)?.message).not.toContain('waits for')
+    expect(site.sim.folder.events.at(-1)?.message).not.toContain('a restore keeps')
     await create('https')
     expect(tableOf(site)).toEqual({ http: at(1), new: '', https: at(1) })
   })

@@ -148,7 +148,8 @@ describe('records', () => {
     ])
   })
 
-  test('are deprecated at the release and deleted a day later, unless someone has added to them', async () => {
+  test('are deprecated after the cool-down and deleted a day later, unless someone has added to them', async () => {
+    site.pool('lan', ['192.0.2.128/28'], { ...TAGGED, 'clarion.dev/rest-released': '1s' })
     await site.pass()
     for (const name of ['a', 'b', 'c']) await site.create(name)
     await site.pass()
@@ -356,7 +357,7 @@ describe('what operators see', () => {
   })
 
   test('a conflict, in which the Service and the record both stay', async () => {
-    await site.create('web')
+    await site.untagged('lan', () => site.create('web'))
     await site.pass()
     expect([site.addressesOf('web'), records()]).toEqual([['192.0.2.128'], ['192.0.2.128/24 active printer']])
     expect(findings()[1]).toBe(
@@ -365,7 +366,7 @@ describe('what operators see', () => {
   })
 
   test('addresses, the page and explain name the record on one line, and events do not tell tenants about it', async () => {
-    await site.create('old')
+    await site.untagged('lan', () => site.create('old'))
     netbox.add('ip-addresses', { address: '192.0.2.129/24', description: 'camera\n\u001b[31m<b>\u202e' })
     await site.pass()
     await site.create('new', fixed('192.0.2.129'))

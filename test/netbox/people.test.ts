@@ -7,7 +7,8 @@ import { openSite, type Site, writesOf } from './site.ts'
 
 const DAYS = 2 * 86_400_000
 const [FIRST, SECOND] = ['192.0.2.128', '192.0.2.129']
-const TAGGED = { 'clarion.dev/netbox-tag': 'clarion-prod' }
+/** The short cool-down leaves only NetBox to keep a released address. */
+const TAGGED = { 'clarion.dev/netbox-tag': 'clarion-prod', 'clarion.dev/rest-released': '1s' }
 const FIXED = { annotations: { 'metallb.io/loadBalancerIPs': FIRST } }
 const DNS = { dns_name: 'pay.example' }
 const NOTES: Partial<FakeObject>[] = [
@@ -41,7 +42,8 @@ beforeEach(async () => {
     stampsOf(() => now),
   )
   site = openSite(netbox, { now: () => now })
-  site.pool('lan', ['192.0.2.128/28'])
+  site.pool('lan', ['192.0.2.128/28'], TAGGED)
+  await site.pass()
   await site.create('pay', sharing(80))
   await site.pass()
 })

@@ -40,6 +40,8 @@ export interface Site {
     annotations?: Readonly<Record<string, string>>,
     spec?: Partial<PoolWords>,
   ): void
+  /** Runs `action` while the pool does not follow NetBox, as for Services that are older than its tag. */
+  untagged<T>(pool: string, action: () => Promise<T>): Promise<T>
   reserve(name: string, spec: object): void
   /** Resolves with the addresses that the Service shop/NAME gets. */
   create(name: string, words?: ServiceWords): Promise<readonly string[]>
@@ -99,6 +101,17 @@ export function openSite(netbox: FakeNetBox, { id = '1a2b3c4d', token = TOKEN, n
     addressesOf,
     pool: (name, addresses, annotations = { 'clarion.dev/netbox-tag': 'clarion-prod' }, spec = {}) =>
       folder.write(`pool-${name}.yaml`, poolYaml(name, { addresses, ...spec }, annotations)),
+    async untagged(pool, action) {
+      const file = `pool-${pool}.yaml`
+      const tagged = folder.read(file) ?? ''
+      folder.write(
+        file,
+        JSON.stringify(mergePatch(parse(tagged), { metadata: { annotations: { 'clarion.dev/netbox-tag': null } } })),
+      )
+      const result = await action()
+      folder.write(file, tagged)
+      return result
+    },
     reserve: (name, spec) => writeReservation({ name }, spec),
     async create(name, words) {
       const service = mergePatch(parse(serviceYaml(`shop/${name}`, words)), { metadata: { uid: `${id}-${sim.clock.now()}` } })
@@ -148,7 +161,7 @@ export function openSite(netbox: FakeNetBox, { id = '1a2b3c4d', token = TOKEN, n
   }
 }
 
-/** Lists and creates claims, reservations and pools, and patches claims, as an API server does. */
+/** Lists and creates claims, reservations and pools, and patches and deletes claims, as an API server does. */
 export function answerFromFolder({ method, path, body }: ApiRequest, { folder, clock }: Simulation): ApiAnswer {
   if (body === undefined) {
     const files = [...folder.facts.reservations.keys(), ...folder.facts.config.pools.map(({ name }) => `pool-${name}`)]
@@ -160,6 +173,10 @@ export function answerFromFolder({ method, path, body }: ApiRequest, { folder, c
   const name = textAt(body, 'metadata', 'name') ?? path.split('/').at(-1)
   const claimFile = `.clarion/controller/addressclaims/${name}.yaml`
   const claim = folder.state.get(claimFile)
+  if (method === 'DELETE') {
+    folder.removeState(claimFile)
+    return { ok: true, body }
+  }
   if (method === 'PATCH') {
     if (claim === undefined) return answered(404, { reason: 'NotFound' }, undefined)
     folder.writeState(claimFile, atNextVersion(mergePatch(claim, body), textAt(claim, 'metadata', 'resourceVersion') ?? ''))

@@ -21,6 +21,7 @@ export interface World {
 export function judgeWrite(world: World, { plural, before, after }: StoredWrite): readonly Breach[] {
   if (after === undefined) return []
   if (plural === 'services') return judgeAssignment(world, before, after)
+  if (plural === 'addressreservations') return judgeChoice(world, after)
   const node = world.cluster.nodes.find(({ name }) => name === at(after, 'spec', 'nodeName'))
   return plural === 'pods' && isMarked(after) && node?.port.link.carrier ? [`MarkedOnLivingNode: ${nameOf(after)}`] : []
 }
@@ -34,6 +35,11 @@ function judgeAssignment({ cluster, operator }: World, before: PlainObject | und
   const holders = cluster.admin.all('Service').filter((service) => ip !== undefined && externalIpOf(service) === ip)
   const mayShare = holders.every((service) => annotationOf(service, SHARING_KEY) !== undefined)
   return holders.length > 1 && !mayShare ? [`IpDoubled: ${ip} for ${holders.map(nameOf)}`] : []
+}
+
+function judgeChoice({ cluster }: World, reservation: PlainObject): readonly Breach[] {
+  const excluded = listAt(reservation, 'status', 'chosen').filter((ip) => isExcluded(cluster, String(ip)))
+  return excluded.map((ip) => `ExcludedIpChosen: ${ip} for ${nameOf(reservation)}`)
 }
 
 const isExcluded = ({ admin }: SimApiCluster, ip: string | undefined): boolean =>
@@ -59,7 +65,7 @@ export function judgeSlowAdmission({ cluster }: World): readonly Breach[] {
 }
 
 export function judgeLoad({ hasBgp }: World, faults: readonly FaultName[], load: Load): readonly Breach[] {
-  return (['lists', 'largeLists', 'writes'] as const).flatMap((measure) => {
+  return (['lists', 'largeLists', 'reads', 'writes'] as const).flatMap((measure) => {
     const bound = findMaxLoad(faults, hasBgp)[measure]
     return load[measure] > bound ? [`TooMuchLoad: ${load[measure]} ${measure}, and ${bound} are allowed`] : []
   })
@@ -93,6 +99,7 @@ function judgeService(service: PlainObject): readonly Breach[] {
 
 function judgeClaims({ cluster: { admin }, operator }: World, services: readonly PlainObject[]): readonly Breach[] {
   const claimed = admin.all('AddressClaim').flatMap((claim) => {
+    if (at(claim, 'status', 'phase') === 'Resting' && listAt(claim, 'spec', 'holders').length === 0) return []
     const holders = listAt(claim, 'spec', 'holders').map((holder) => at(holder, 'name'))
     return (holders.length > 0 ? holders : ['nobody']).map((holder) => `${holder} ${at(claim, 'spec', 'address')}`)
   })

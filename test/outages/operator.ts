@@ -2,10 +2,10 @@
  * The people of a cluster: they create, change and delete Services, roll out pods, and edit pools. These are the Services:
  *
  *     web-N     come and go in the pool `lan`. Every third one may share its IP, and the first three request the same IP
- *     team-N    stay in the pool `team`. They are enough for a hold when that pool is renumbered
+ *     team-N    stay in the pool `team`. They alone are older than an hour, so renumbering that pool causes a hold
  *     guest-N   each come with a pool of their own, which a controller with stale facts would not know. Every second one also has a
  *               reservation, whose IP the controller chooses
- *     solo      stays in the pool `solo`. It is alone there, so an edit of that pool only delays the release of its IP
+ *     solo      stays in the pool `solo`. It is young, so an edit of that pool only delays the release of its IP
  *     late-N    each come just after the first IP of their pool was excluded
  *
  * The reservations host-N never change, and so neither do their statuses.
@@ -23,6 +23,7 @@ const POOL_REQUEST = 'metallb.io/address-pool'
 const RESERVATION_REQUEST = 'clarion.dev/reservation'
 const WEB_SERVICES = 12
 const TEAM_SERVICES = 6
+const TEAM_AGE_MS = 2 * 3_600_000
 const TEAM_POOL = `${NAMESPACE}/team`
 const SOLO_POOL = `${NAMESPACE}/solo`
 const SOLO_RANGE = '10.4.0.0/29'
@@ -62,6 +63,7 @@ export class Operator {
       admin.create('BGPAdvertisement', `${NAMESPACE}/all`, { spec: {} })
     }
     for (let i = 0; i < TEAM_SERVICES; i++) this.#addService(`team-${i}`, { [POOL_REQUEST]: 'team' })
+    this.#cluster.clock.sleep(TEAM_AGE_MS)
     for (let i = 1; i < WEB_SERVICES - 2; i++) this.#addWebService(i)
     this.#addService('solo', { [POOL_REQUEST]: 'solo' })
   }
@@ -109,12 +111,7 @@ export class Operator {
   addGuest(): void {
     const name = `guest-${++this.#guests}`
     this.#addPool(name, `10.3.${this.#guests}.1/32`)
-    const hasReservation = this.#guests % 2 === 0
-    if (hasReservation) {
-      const spec = { mode: 'Static', fromPool: { pool: name, ipv4: 1 }, allow: [{ namespaces: ['shop'] }] }
-      this.#cluster.admin.create('AddressReservation', name, { spec })
-    }
-    this.#addService(name, { [hasReservation ? RESERVATION_REQUEST : POOL_REQUEST]: name })
+    this.#addServiceIn(name, this.#guests % 2 === 0)
   }
 
   /** Takes the range of the pool `solo` away by mistake. Returns the function that undoes this. */
@@ -124,14 +121,18 @@ export class Operator {
     return () => setRange(SOLO_RANGE)
   }
 
-  /** Adds a pool of two IPs. Returns the function that excludes the first one, and then creates a Service in that pool. */
+  /**
+   * Adds a pool of two IPs. Returns the function that excludes the first one, and then creates a Service in that pool. Every second one
+   * gets its IP through a reservation, which must not choose the excluded IP either.
+   */
   prepareLatecomer(): () => void {
     const name = `late-${++this.#latecomers}`
     const network = `10.5.${this.#latecomers}`
     this.#addPool(name, `${network}.1-${network}.2`)
+    const hasReservation = this.#latecomers % 2 === 0
     return () => {
-      this.#exclude(name, `${network}.1`)
-      this.#addService(name, { [POOL_REQUEST]: name })
+      this.#exclude(`${name}-router`, `${network}.1`)
+      this.#addServiceIn(name, hasReservation)
     }
   }
 
@@ -173,6 +174,15 @@ export class Operator {
 
   #exclude(name: string, ip: string): void {
     this.#cluster.admin.create('AddressReservation', name, { spec: { mode: 'Exclude', addresses: [`${ip}/32`] } })
+  }
+
+  /** Adds a Service to the pool of the same name. */
+  #addServiceIn(name: string, hasReservation: boolean): void {
+    if (hasReservation) {
+      const spec = { mode: 'Static', fromPool: { pool: name, ipv4: 1 }, allow: [{ namespaces: ['shop'] }] }
+      this.#cluster.admin.create('AddressReservation', name, { spec })
+    }
+    this.#addService(name, { [hasReservation ? RESERVATION_REQUEST : POOL_REQUEST]: name })
   }
 
   #addWebService(index: number): void {

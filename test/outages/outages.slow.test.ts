@@ -17,6 +17,7 @@ test.each<FaultName>(['etcd-pause', 'leader-stop', 'lost-answers'])(
 // A hold of the team's Services protects all other IPs too, so these seeds have a round without one.
 test.each<[fault: FaultName, replicas: 1 | 2, seed: number]>([
   ['controllers-cut-off', 1, 1],
+  ['stalled-controllers', 1, 1],
   ['slow-admission', 1, 1],
   ['stalled-standby', 2, 5],
 ])(

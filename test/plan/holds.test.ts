@@ -3,7 +3,7 @@ import { describe, expect, test } from '@jest/globals'
 import { isFailure } from '../../packages/cli/src/commands/plan/plan.ts'
 import { decideAll } from '../../packages/diagnosis/src/cluster/decide.ts'
 import { textAt } from '../../packages/kinds/src/plain.ts'
-import { type Manifest, NAMESPACE, namespace, openStage, pool, reservation, type Stage, service } from './stage.ts'
+import { established, type Manifest, NAMESPACE, namespace, openStage, pool, reservation, type Stage, service } from './stage.ts'
 
 const SIX = ['a', 'b', 'c', 'd', 'e', 'f']
 const LAN = pool('lan', { addresses: ['192.0.2.0/26'] })
@@ -24,19 +24,22 @@ const readCondition = ({ facts }: Stage) => facts.services.get('shop/a')?.assign
 const listRecords = ({ state }: Stage) =>
   [...state.values()].flatMap((object) => textAt(object, 'metadata', 'annotations', 'status.clarion.dev/requests') ?? [])
 
+/** The Services of the start are established. */
 async function start(...manifests: Manifest[]) {
   const stage = openStage()
-  await stage.apply(manifests)
+  await stage.apply(manifests.map(established))
   return { stage, before: listIps(stage) }
 }
 
 describe('labels are no request', () => {
   const open = () => start(forApp('web'), NEW, ...SIX.map(labelled('web')))
 
-  test('one relabelled Service moves after the delay', async () => {
-    const { stage, before } = await open()
+  test('a young relabelled Service moves after the delay, and says so meanwhile', async () => {
+    const { stage } = await start(forApp('web'), NEW)
+    await stage.apply(SIX.map(labelled('web')))
+    const before = listIps(stage)
     await stage.apply([labelled('wep')('a')], 9_000)
-    expect(listIps(stage)).toEqual(before)
+    expect([listIps(stage), readCondition(stage)]).toMatchObject([before, { status: 'True', reason: 'PoolJustGone' }])
     await stage.apply([], 2_000)
     expect(listIps(stage)).toEqual(['198.51.100.0', ...before.slice(1)])
   })
@@ -45,10 +48,10 @@ describe('labels are no request', () => {
     const { stage, before } = await open()
     await stage.apply(SIX.map(labelled('wep')))
     const cause = 'the serviceSelectors of the pool do not match the labels of the Service'
-    expect(readSummary(stage)).toContain(`6 of the Services would lose their addresses at once, because ${cause}.`)
+    expect(readSummary(stage)).toContain(`6 of the Services would lose their addresses, because ${cause}.`)
     expect(readCondition(stage)).toMatchObject({
       status: 'True',
-      reason: 'Assigned',
+      reason: 'MassReleaseHeld',
       message: `192.0.2.0 of pool lan, kept: its release is held until the change is undone or an administrator confirms it (MassReleaseHeld): ${cause}. Fix: undo the change of pools, reservations or labels`,
     })
     await stage.apply(SIX.map(labelled('web')))
@@ -57,6 +60,18 @@ describe('labels are no request', () => {
       undefined,
       '192.0.2.0 of pool lan',
     ])
+  })
+
+  test('a confirmation does not cover a second loss of an IP that came back from its cool-down', async () => {
+    const { stage, before } = await start(forApp('web'), labelled('web')('a'))
+    const relabel = (app: string) => stage.apply([established(labelled(app)('a'))])
+    await relabel('wep')
+    await stage.apply([confirm(findToken(stage))])
+    expect(listIps(stage)).toEqual([])
+    await relabel('web')
+    expect(listIps(stage)).toEqual(before)
+    await relabel('wep')
+    expect([listIps(stage), readCondition(stage)?.reason]).toEqual([before, 'MassReleaseHeld'])
   })
 
   test('a pool that follows their labels ends the hold', async () => {
@@ -165,11 +180,76 @@ test('the plan fails if owners could move into a range that the same edit takes 
 })
 
 test('the plan promises no hold that owners prevent by requesting a new pool which cannot serve them', async () => {
-  const { stage } = await start(LAN, ...SIX.map((name) => service(name)))
+  const { stage } = await start(LAN, ...SIX.slice(1).map((name) => service(name)))
+  await stage.apply([service('a')])
   const edit = [
     pool('six', { addresses: ['2001:db8::/120'] }),
     ...SIX.slice(1).map(annotated({ 'metallb.io/address-pool': 'six' })),
   ]
   const { hold, changes } = stage.plan([...edit, pool('lan', NEW.spec)])
   expect([hold, changes.find((one) => one.service === 'shop/a')?.change]).toEqual([null, 'Moved'])
+})
+
+describe('a typo in the range of a pool with one established Service', () => {
+  const TYPO = pool('lan', { addresses: ['192.0.3.0/26'] })
+  async function open() {
+    const { stage } = await start(LAN, service('a'))
+    await stage.apply([service('b')])
+    return { stage, before: listIps(stage) }
+  }
+
+  test('is confirmed in the same commit with the token of the plan', async () => {
+    const { stage } = await open()
+    const { holdToken } = stage.plan([TYPO])
+    expect(stage.plan([confirm(holdToken), TYPO])).toMatchObject({
+      hold: null,
+      changes: [{ change: 'Moved' }, { change: 'Moved' }],
+    })
+    await stage.apply([confirm(holdToken), TYPO], 1_000)
+    expect(listIps(stage)).toEqual(['192.0.3.0', '192.0.3.1'])
+  })
+
+  test('gets no token from the plan if that depends on the order of the edits', async () => {
+    const { stage } = await open()
+    const report = stage.plan([TYPO, service('c')])
+    expect([report.hold, report.holdToken]).toEqual([
+      expect.stringContaining('token that the controller then reports'),
+      undefined,
+    ])
+    expect(JSON.stringify(report)).not.toContain('confirm-release')
+  })
+
+  test('shows a mistyped request, which costs no IP when the typo is undone', async () => {
+    const { stage, before } = await open()
+    await stage.apply([TYPO, annotated({ 'metallb.io/loadBalancerIPs': '10.0.0.1' })('a')])
+    expect(readCondition(stage)?.message).toContain('Its request is refused (["10.0.0.1"] is not allowed in config)')
+    await stage.apply([LAN])
+    expect([listIps(stage), readCondition(stage)?.message]).toEqual([
+      before,
+      expect.stringContaining('kept: ["10.0.0.1"] is not'),
+    ])
+  })
+})
+
+test('a held Service gets the IP that it requests as soon as that is free', async () => {
+  const { stage } = await start(LAN, NEW, service('a'), annotated({ 'metallb.io/address-pool': 'new' })('b'))
+  await stage.remove([LAN])
+  await stage.apply([established(annotated({ 'metallb.io/loadBalancerIPs': '198.51.100.0' })('a'))])
+  expect(listIps(stage)).toEqual(['192.0.2.0', '198.51.100.0'])
+  await stage.remove([service('b')], 1_000)
+  expect([listIps(stage), findToken(stage)]).toEqual([['198.51.100.0'], undefined])
+})
+
+test('a request for an IP in no pool keeps the present one, also together with another pool', async () => {
+  const { stage, before } = await start(LAN, NEW, service('a'), service('b'))
+  const typo = { 'metallb.io/loadBalancerIPs': '10.0.0.1' }
+  await stage.apply([annotated(typo)('a'), annotated({ ...typo, 'metallb.io/address-pool': 'new' })('b')])
+  expect(listIps(stage)).toEqual(before)
+})
+
+test('a range moves to another pool in two commits, a day apart', async () => {
+  const { stage, before } = await start(LAN, NEW, service('a'))
+  await stage.apply([pool('lan', { addresses: ['192.0.2.32/27'] })], 86_400_000)
+  await stage.apply([pool('new', { addresses: ['198.51.100.0/26', '192.0.2.0/27'] })])
+  expect([listIps(stage), findToken(stage), readCondition(stage)?.message]).toEqual([before, undefined, '192.0.2.0 of pool new'])
 })

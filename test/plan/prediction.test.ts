@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals'
 import { renderPlan } from '../../packages/cli/src/commands/plan/render.ts'
 import { PLAIN } from '../../packages/cli/src/output/paint.ts'
 import { tryRandomEdits } from './random-edits.ts'
-import { type Manifest, namespace, openStage, pool, service } from './stage.ts'
+import { established, type Manifest, namespace, openStage, pool, service } from './stage.ts'
 
 const LAN = pool('lan', { addresses: ['192.0.2.1-192.0.2.4'] })
 const requesting = (name: string, n: number, spec = {}, annotations = {}) =>
@@ -53,14 +53,12 @@ test('an address that leaves the externalIPs of a Service is not free yet for a 
 })
 
 test.each([
-  [4, 'Moved'],
-  [5, 'Held'],
-])('beside an owner who gives up an address, %i Services of a renumbered pool are %s', async (count, expected) => {
-  const others = Array.from({ length: count }, (_, n) => service(`other${n}`))
-  const cluster = [pool('lan', { addresses: ['192.0.2.8/29'] }), service('a'), ...others]
-  const { changes, warnings } = await plan(cluster, [pool('lan', { addresses: ['192.0.2.16/29'] }), requesting('a', 99)])
-  expect(changes.map(({ change }) => change)).toEqual([expected === 'Held' ? 'Held' : 'Lost', ...others.map(() => expected)])
-  expect(warnings.join().includes('holds them back')).toBe(expected === 'Moved')
+  ['young', service('other'), ['Lost', 'Moved']],
+  ['established', established(service('other')), ['Held', 'Held']],
+])('beside an owner who mistypes a request, a renumbered pool with a Service that is %s', async (_, other, expected) => {
+  const cluster = [pool('lan', { addresses: ['192.0.2.8/29'] }), service('a'), other]
+  const { changes } = await plan(cluster, [pool('lan', { addresses: ['192.0.2.16/29'] }), requesting('a', 99)])
+  expect(changes.map(({ change }) => change)).toEqual(expected)
 })
 
 test('new Services beside the renumbering of an unused pool cause no warning of a hold', async () => {

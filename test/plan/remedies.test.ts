@@ -1,10 +1,22 @@
 /** Each case causes a refusal of Service shop/web, does what the printed remedy says, and sees the real controller give the address. */
 import type { Refusal } from '@clarion/core'
 import { familyOf } from '@clarion/inet'
+import { ImpliedLabels } from '@clarion/kinds'
 import { describe, expect, test } from '@jest/globals'
 import { decideAll } from '../../packages/diagnosis/src/cluster/decide.ts'
 import { decisionReason, lossReason } from '../../packages/diagnosis/src/reports/decision-part.ts'
-import { type Manifest, NAMESPACE, namespace, openStage, pool, quota, reservation, type StageOptions, service } from './stage.ts'
+import {
+  established,
+  type Manifest,
+  NAMESPACE,
+  namespace,
+  openStage,
+  pool,
+  quota,
+  reservation,
+  type StageOptions,
+  service,
+} from './stage.ts'
 
 const [ONE, TWO, ELSEWHERE, SIX] = ['192.0.2.1', '192.0.2.2', '198.51.100.1', '2001:db8::1'] as const
 const [IPS, POOL, RESERVATION] = ['metallb.io/loadBalancerIPs', 'metallb.io/address-pool', 'clarion.dev/reservation'] as const
@@ -26,6 +38,7 @@ const SMALL = { addresses: [`${ONE}/32`] }
 const STRICT = { 'clarion.dev/rest-released': '10m,strict' }
 const TAGGED = { 'clarion.dev/netbox-tag': 'prod' }
 const FOR_SHOP = { allow: [{ namespaces: ['shop'] }] }
+const BINDS_WEB = { autoBind: [{ namespace: 'shop', name: 'web' }] }
 const DMZ = pool('dmz', { addresses: [`${ELSEWHERE}/32`] })
 const SIX_ONLY = pool('six', { addresses: [`${SIX}/128`] })
 const DUAL_LAN = lan({ addresses: [`${ONE}/32`, '2001:db8::2/128'] })
@@ -52,7 +65,7 @@ const FULLY_SHARED = {
 /** A folder invents the families of a Service that has no cluster IP, and the namespaces that have no manifest. */
 const inventNothing: StageOptions['amend'] = (folded) => ({
   ...folded,
-  namespaces: new Map([...folded.namespaces].filter(([, labels]) => labels.size > 0)),
+  namespaces: new Map([...folded.namespaces].filter(([, labels]) => !(labels instanceof ImpliedLabels))),
   services: new Map(
     Array.from(folded.services, ([key, { view, created }]) => [
       key,
@@ -225,17 +238,32 @@ const CASES: Readonly<Record<Refusal['why'], readonly Case[] | string>> = {
       { 'release an address': [RELEASED], 'raise the quota': [quota('few', { ipv4: 2 })] },
     ],
   ],
-  NetBoxAwaited: [web(), web({ [IPS]: ONE }), web({ [POOL]: 'lan' })].map((waiting) => [
-    [lan({}, { ...TAGGED, 'clarion.dev/netbox-spare': '5' }), waiting],
-    { 'annotate ipaddresspool lan clarion.dev/netbox-spare-': [lan({}, TAGGED)] },
-  ]),
+  ReservationAwaitsPool: [
+    [
+      [lan(), kept({ ...BINDS_WEB, addresses: [ELSEWHERE] }), web()],
+      { 'add its addresses to an IPAddressPool': [DMZ], 'correct AddressReservation kept': [kept(BINDS_WEB)] },
+    ],
+    [
+      [lan(), reservation('kept', { ...BINDS_WEB, fromPool: { pool: 'dmz', ipv4: 1 } }), web()],
+      { 'create the IPAddressPool dmz': [DMZ] },
+    ],
+  ],
+  NetBoxAwaited: [
+    ...[web(), web({ [IPS]: ONE }), web({ [POOL]: 'lan' })].map(
+      (waiting): Case => [
+        [lan({}, { ...TAGGED, 'clarion.dev/netbox-spare': '5' }), waiting],
+        { 'annotate ipaddresspool lan clarion.dev/netbox-spare- clarion.dev/netbox-tag-': [lan()] },
+      ],
+    ),
+    [[lan({}, TAGGED), web()], { 'request an address': [web({ [IPS]: ONE })] }],
+  ],
   PoolChanged: [[[lan(), web(), DMZ, web({ [POOL]: 'dmz' })], NOTHING]],
   RequestChanged: [[[lan(), web(), web({ [IPS]: TWO })], NOTHING]],
   FactsIncomplete: [[[lan(), web(), holder({}, { ports: 'none' }), web({ [IPS]: TWO })], { 'fix the objects': [RELEASED] }]],
   PoolJustGone: [[[lan(), web(), MOVED_LAN], { 'undo the change': [lan()], 'to another pool': [pool('dmz', SMALL)], wait: [] }]],
   MassReleaseHeld: [
     [
-      [lan({ addresses: ['192.0.2.8/29'] }), web(), ...['a', 'b', 'c', 'd'].map((name) => service(name)), MOVED_LAN],
+      [lan({ addresses: ['192.0.2.8/29'] }), established(web()), MOVED_LAN],
       {
         'undo the change': [lan({ addresses: ['192.0.2.8/29'] })],
         '--overwrite': (remedy) => [
@@ -247,6 +275,7 @@ const CASES: Readonly<Record<Refusal['why'], readonly Case[] | string>> = {
   OtherAllocatorActive: [
     [[lan({ addresses: ['192.0.2.8/29'] }), ...[8, 9, 10].map(givenByOther), web()], { 'stop the other controller': [] }],
   ],
+  ConfigurationUnread: 'a folder needs no read: see test/outages/leader.test.ts',
   NoAddress: 'the allocator uses it for an empty status, and puts it into no decision',
   RestoreUnderWay: 'a folder has no backups: see allocate/restore.test.ts',
   NoClusterIPs: [[[lan(), web()], { 'wait for its cluster IP': [WITH_CLUSTER_IP] }, inventNothing]],

@@ -26,7 +26,7 @@ const SETTLED_MS = 90_000
 export interface Manifest {
   readonly apiVersion: string
   readonly kind: string
-  readonly metadata: { readonly name: string }
+  readonly metadata: { readonly name: string; readonly creationTimestamp?: string }
   readonly spec: object
   readonly status?: object
   /** The spec of an AddressClaim that appears together with the manifest. */
@@ -102,7 +102,8 @@ export function openStage({ amend, beforeWrite, onLog = () => {} }: StageOptions
       for (const { claim, ...manifest } of manifests) {
         if (claim !== undefined) writeClaim(folder, claim)
         const id = idOf(manifest)
-        const creationTimestamp = ages.get(id) ?? new Date(clock.now() + ages.size).toISOString()
+        const creationTimestamp =
+          ages.get(id) ?? manifest.metadata.creationTimestamp ?? new Date(clock.now() + ages.size).toISOString()
         ages.set(id, creationTimestamp)
         folder.write(id, JSON.stringify({ ...manifest, metadata: { ...manifest.metadata, creationTimestamp } }))
       }
@@ -120,3 +121,9 @@ export function openStage({ amend, beforeWrite, onLog = () => {} }: StageOptions
     },
   }
 }
+
+/** Dates the manifest a year before the virtual clock begins, so that the loss of its IP is held. */
+export const established = (manifest: Manifest): Manifest => ({
+  ...manifest,
+  metadata: { ...manifest.metadata, creationTimestamp: '1969-01-01T00:00:00Z' },
+})

@@ -15,6 +15,7 @@ let sim: Simulation
 
 beforeEach(() => {
   sim = simulate({ nodes: [] })
+  sim.clock.sleep(2 * 3_600_000) // A Service without a date counts as created at 0, so all are established.
 })
 
 const settle = () => sim.after(1_000)
@@ -38,7 +39,9 @@ const confirm = (token: string) =>
 const shown = () =>
   [...sim.folder.facts.services.values()].filter(({ ips }) => ips.length > 0).map(({ name, ips }) => [name, ...ips].join(' '))
 const claimed = () =>
-  [...sim.folder.facts.claims.values()].map(({ address, holders }) => `${holders[0]?.service} ${address}`).sort()
+  [...sim.folder.facts.claims.values()]
+    .flatMap(({ address, holders: [first] }) => (first ? `${first.service} ${address}` : []))
+    .sort()
 const why = (name: string) => {
   const decision = sim.decisions().get(`shop/${name}`)
   return decision?.decision === 'Refused' ? decision.refusal.why : decision?.decision
@@ -83,21 +86,21 @@ describe('mass release', () => {
 
   const warned = () => sim.folder.events.filter(({ reason }) => reason === 'MassReleaseHeld')
 
-  test('each held Service gets one Warning, also if the hold shrinks or the controller restarts', async () => {
+  test('the Warning of each held Service has the command that confirms the release, also after the hold has shrunk', async () => {
     addPool('web', '198.51.100.1-198.51.100.9')
     await sim.after(5_000)
     removeService('a')
-    await sim.after(5_000)
-    sim.stopController()
-    sim.startController()
-    await sim.after(5_000)
-    expect([why('b'), warned().map(({ service }) => service)]).toEqual(['MassReleaseHeld', NAMES.map((name) => `shop/${name}`)])
-    expect(warned()[0]).toMatchObject({
-      type: 'Warning',
-      message: expect.stringMatching(
-        /because no pool offers the address any more\..*metallb\.io\/address-pool.*administrator to confirm/,
-      ),
-    })
+    await sim.after(12_000)
+    const message = warned().findLast(({ service }) => service === 'shop/b')?.message ?? ''
+    expect([warned().length, message]).toEqual([11, expect.stringMatching(/no pool offers the address any more\..*address-pool/)])
+    confirm(/kubectl annotate namespace metallb-system clarion.dev\/confirm-release=(\w+) --overwrite$/.exec(message)?.[1] ?? '')
+    await settle()
+    expect(shown()).toEqual(NAMES.slice(1).map((name, i) => `${name} 198.51.100.${i + 1}`))
+    expect([...logged('ipChanged'), ...logged('ipReleased')].filter(({ fields }) => fields.service === 'shop/b')).toMatchObject([
+      { fields: { from: ['192.0.2.2'], to: ['198.51.100.1'] } },
+      { fields: { ip: '192.0.2.2' } },
+    ])
+    expect(logged('ipReleased')[0]).toMatchObject({ fields: { service: 'shop/a', ip: '192.0.2.1' } })
   })
 
   test('the next hold warns the same Services again', async () => {
@@ -206,13 +209,20 @@ describe('mass release', () => {
     expect([logged('MassReleaseEnded').length, state()]).toEqual([1, expect.stringContaining('"Valid"')])
   })
 
-  test('a few may lose their addresses after ten seconds', async () => {
-    addPool('web', '192.0.2.5-192.0.2.9')
+  test('an owner whose Service requests a fixed IP moves it by following its event', async () => {
+    addPool('other', '203.0.113.1-203.0.113.9')
+    addService('a', { annotations: { 'metallb.io/loadBalancerIPs': '192.0.2.1' } })
     await settle()
-    expect(shown()).toEqual(allOfThem)
-    await sim.after(10_000)
-    expect(shown()).toEqual(['a 192.0.2.7', 'b 192.0.2.8', 'c 192.0.2.9', ...allOfThem.slice(4)])
-    expect(logged('MassReleaseHeld')).toEqual([])
+    removePool('web')
+    await settle()
+    expect(warned().find(({ service }) => service === 'shop/a')?.message).toContain(
+      'set the annotation metallb.io/loadBalancerIPs',
+    )
+    addService('a', { annotations: { 'metallb.io/loadBalancerIPs': '203.0.113.1' } })
+    await settle()
+    addPool('web', '192.0.2.1-192.0.2.9')
+    await settle()
+    expect(shown()).toEqual(['a 203.0.113.1', ...allOfThem.slice(1)])
   })
 })
 
@@ -264,8 +274,9 @@ describe('a held Service with another load balancer’s IPs', () => {
     expect(await holdAndReadEvent(before)).toContain(advice)
 
     addService('g', { ...halfFollowed, status: before.status })
-    await settle()
+    await sim.after(12_000)
     expect([why('g'), shown().at(-1)]).toEqual(['MassReleaseHeld', ['g', ...before.status].join(' ')])
+    expect(sim.folder.events.findLast(({ service }) => service === 'shop/g')?.message).toContain('Its request is refused')
 
     addService('g', { ...followed, status: before.status })
     await settle()

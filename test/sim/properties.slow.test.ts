@@ -174,7 +174,9 @@ async function expectWinners(sim: Simulation, model: Model): Promise<void> {
   expect([...sim.folder.facts.services.keys()].sort()).toEqual([...model.services.keys()].sort())
   const given = [...sim.folder.facts.services.values()].flatMap((service) => service.ips)
   expect(new Set(given).size).toBe(model.services.size) // every Service has one, and none has another's
-  expect([...sim.folder.facts.claims.keys()].sort()).toEqual([...given].sort())
+  expect(
+    [...sim.folder.facts.claims.values()].flatMap(({ address, phase }) => (phase === 'Resting' ? [] : address)).sort(),
+  ).toEqual([...given].sort())
   for (const [key, { ips }] of sim.folder.facts.services) {
     for (const ip of ips) {
       const elected = winners(model, key, ip)

@@ -52,7 +52,7 @@ describe('a reservation', () => {
     await settle()
     addService('b')
     await settle()
-    expect(shown('b')).toBe('192.0.2.0')
+    expect(shown('b')).toBe('192.0.2.4')
     expect(status(`${RESERVATIONS}/vip`).chosen).toEqual(['192.0.2.2', '192.0.2.3'])
   })
 
@@ -184,10 +184,10 @@ describe('a quota', () => {
     await settle()
     removeService('a')
     await settle()
-    expect([shown('b'), shown('c')]).toEqual(['192.0.2.0', ''])
+    expect([shown('b'), shown('c')]).toEqual(['192.0.2.1', ''])
     remove('AddressQuota', 'team')
     await settle()
-    expect(shown('c')).toBe('192.0.2.1')
+    expect(shown('c')).toBe('192.0.2.2')
   })
 })
 

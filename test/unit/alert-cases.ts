@@ -8,6 +8,8 @@ export interface AlertCase {
   readonly alike?: readonly string[]
   readonly while: number | 'absent'
   readonly after: number
+  /** The value in the alert's description, if that is not `while`. */
+  readonly shown?: number
   /** The subject of the alert: its labels except for the severity. */
   readonly labels: Readonly<Record<string, string>>
   readonly severity: 'warning' | 'critical'
@@ -21,9 +23,15 @@ const POD = 'namespace="metallb-system",job="clarion",pod="speaker-1"'
 const at = (labels = '') => `{${POD}${labels === '' ? '' : `,${labels}`}}`
 const pod = { namespace: 'metallb-system', job: 'clarion', pod: 'speaker-1' }
 const all = { namespace: 'metallb-system', job: 'clarion' }
-const IN_USE = `metallb_allocator_addresses_in_use_total${at('pool="lan"')}`
-const POOL = [[`metallb_allocator_addresses_total${at('pool="lan"')}`, 100]] as const
-const lan = { ...all, pool: 'lan' }
+const inPool = (family: string, state: string) => `clarion_pool_addresses${at(`pool="lan",family="${family}",state="${state}"`)}`
+const IN_USE = inPool('ipv4', 'used')
+/** The pool's IPv6 range and its excluded addresses must not hide that its IPv4 addresses run out. */
+const POOL = [
+  [inPool('ipv4', 'excluded'), 50],
+  [inPool('ipv6', 'used'), 3],
+  [inPool('ipv6', 'free'), 253],
+] as const
+const lan = { ...all, pool: 'lan', family: 'ipv4' }
 
 export const CASES: readonly AlertCase[] = [
   {
@@ -46,34 +54,44 @@ export const CASES: readonly AlertCase[] = [
   },
   {
     alert: 'MetalLBAddressPoolExhausted',
-    beside: POOL,
-    series: IN_USE,
-    while: 100,
-    after: 99,
+    beside: [...POOL, [IN_USE, 100]],
+    series: inPool('ipv4', 'cool-down'),
+    while: 0,
+    after: 1,
     labels: lan,
     severity: 'critical',
-    summary: 'pool lan has no free address',
+    summary: 'pool lan has no free ipv4 address',
   },
   ...[75, 85, 95].map(
     (percent): AlertCase => ({
       alert: `MetalLBAddressPoolUsage${percent}Percent`,
-      beside: POOL,
-      series: IN_USE,
-      while: percent + 1,
-      after: percent,
+      beside: [...POOL, [IN_USE, percent]],
+      series: inPool('ipv4', 'free'),
+      while: 99 - percent,
+      after: 101 - percent,
+      shown: percent + 1,
       labels: lan,
       severity: percent === 95 ? 'critical' : 'warning',
-      summary: `pool lan is more than ${percent} % full`,
+      summary: `pool lan is more than ${percent} % full in ipv4`,
     }),
   ),
   {
+    alert: 'ClarionLimitAlmostReached',
+    series: `clarion_limit_use_ratio${at('kind="AddressQuota",name="team",service_namespace="shop",family="ipv4"')}`,
+    while: 0.9,
+    after: 0.8,
+    labels: { ...all, kind: 'AddressQuota', name: 'team', service_namespace: 'shop', family: 'ipv4' },
+    severity: 'warning',
+    summary: 'AddressQuota team is 90 % full in ipv4',
+  },
+  {
     alert: 'ClarionServicePending',
-    series: `clarion_services_pending${at('reason="PoolsExhausted"')}`,
+    series: `clarion_namespace_services_pending${at('service_namespace="shop",reason="PoolsExhausted"')}`,
     while: 3,
     after: 0,
-    labels: { ...all, reason: 'PoolsExhausted' },
+    labels: { ...all, service_namespace: 'shop', reason: 'PoolsExhausted' },
     severity: 'warning',
-    summary: 'Services without an address (PoolsExhausted): 3',
+    summary: 'Services without an address in shop (PoolsExhausted): 3',
   },
   {
     alert: 'ClarionServiceNotAnnounced',
@@ -242,7 +260,7 @@ export const CASES: readonly AlertCase[] = [
     series: `clarion_netbox_stale${at('pool="lan",reason="PassFailed"')}`,
     while: 1,
     after: 0,
-    labels: lan,
+    labels: { ...all, pool: 'lan' },
     severity: 'warning',
     summary: 'pool lan does not follow NetBox',
   },

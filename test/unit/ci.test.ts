@@ -30,7 +30,7 @@ testOnLinux.each([
   expect(parts.flatMap(({ steps }) => splitWords(steps)).toSorted()).toEqual(listSteps(command).toSorted())
 })
 
-test('the step for earlier releases fails without their commits', () => {
+test('the step for the last release fails without its commit', () => {
   const env = { ...process.env, GIT_DIR: join(ROOT, 'no-history') }
   const { status, stderr } = spawnSync(process.execPath, [pathInLab('cluster/release.ts')], { env, encoding: 'utf8' })
   expect([status, stderr]).toEqual([1, expect.stringContaining(`Commit ${RELEASED} is not in this clone`)])

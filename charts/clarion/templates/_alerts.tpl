@@ -28,27 +28,40 @@
 {{- end }}
 {{- if .Values.prometheus.prometheusRule.addressPoolExhausted.enabled }}
 - alert: MetalLBAddressPoolExhausted
-  expr: max by (namespace, pool, job) (metallb_allocator_addresses_in_use_total{pool!~{{ .Values.prometheus.prometheusRule.addressPoolExhausted.excludePools | quote }}} >= metallb_allocator_addresses_total)
+  expr: max by (namespace, pool, family, job) (sum without (state) (clarion_pool_addresses{state="used", pool!~{{ .Values.prometheus.prometheusRule.addressPoolExhausted.excludePools | quote }}}) / sum without (state) (clarion_pool_addresses{state=~"used|cool-down|free"})) >= 1
   for: 1m
   {{- with .Values.prometheus.prometheusRule.addressPoolExhausted.labels }}
   labels:
     {{- toYaml . | nindent 4 }}
   {{- end }}
   annotations:
-    summary: pool {{ "{{" }} $labels.pool }} has no free address
-    description: Every address of pool {{ "{{" }} $labels.pool }} is in use. New Services wait.
+    summary: pool {{ "{{" }} $labels.pool }} has no free {{ "{{" }} $labels.family }} address
+    description: Every {{ "{{" }} $labels.family }} address of pool {{ "{{" }} $labels.pool }} is in use or set aside. New Services wait.
     runbook_url: {{ $.Values.prometheus.prometheusRule.runbooks }}docs/monitoring.md#metallbaddresspoolexhausted
+{{- end }}
+{{- if .Values.prometheus.prometheusRule.limitAlmostReached.enabled }}
+- alert: ClarionLimitAlmostReached
+  expr: max by (namespace, job, kind, name, service_namespace, family) (clarion_limit_use_ratio) * 100 > 85
+  for: 5m
+  {{- with .Values.prometheus.prometheusRule.limitAlmostReached.labels }}
+  labels:
+    {{- toYaml . | nindent 4 }}
+  {{- end }}
+  annotations:
+    summary: '{{ "{{" }} $labels.kind }} {{ "{{" }} $labels.name }} is {{ "{{" }} $value | printf "%.0f" }} % full in {{ "{{" }} $labels.family }}'
+    description: When it is full, the new Services of its namespaces wait. `clarion addresses -n NAMESPACE` lists what one has.
+    runbook_url: {{ $.Values.prometheus.prometheusRule.runbooks }}docs/monitoring.md#clarionlimitalmostreached
 {{- end }}
 {{- if .Values.prometheus.prometheusRule.servicePending.enabled }}
 - alert: ClarionServicePending
-  expr: max by (namespace, job, reason) (clarion_services_pending) > 0
+  expr: max by (namespace, job, service_namespace, reason) (clarion_namespace_services_pending) > 0
   for: 5m
   {{- with .Values.prometheus.prometheusRule.servicePending.labels }}
   labels:
     {{- toYaml . | nindent 4 }}
   {{- end }}
   annotations:
-    summary: "Services without an address ({{ "{{" }} $labels.reason }}): {{ "{{" }} $value }}"
+    summary: 'Services without an address in {{ "{{" }} or $labels.service_namespace "other namespaces" }} ({{ "{{" }} $labels.reason }}): {{ "{{" }} $value }}'
     description: They have been waiting for five minutes. `clarion explain` and their events show the reason.
     runbook_url: {{ $.Values.prometheus.prometheusRule.runbooks }}docs/monitoring.md#clarionservicepending
 {{- end }}
@@ -190,7 +203,7 @@
   {{- end }}
   annotations:
     summary: "Services whose addresses wait for your confirmation to be released: {{ "{{" }} $value }}"
-    description: A change would release many addresses at once, or all pools are gone. Restore the pools, or confirm the release.
+    description: A change would take addresses from established Services, or all pools are gone. Undo it, or confirm the release.
     runbook_url: {{ $.Values.prometheus.prometheusRule.runbooks }}docs/monitoring.md#clarionmassreleaseheld
 {{- end }}
 {{- if .Values.prometheus.prometheusRule.otherAllocatorActive.enabled }}
@@ -274,14 +287,14 @@
 {{- if $.Values.prometheus.prometheusRule.addressPoolUsage.enabled }}
 {{- range $.Values.prometheus.prometheusRule.addressPoolUsage.thresholds }}
 - alert: MetalLBAddressPoolUsage{{ .percent }}Percent
-  expr: max by (namespace, pool, job) (metallb_allocator_addresses_in_use_total{pool!~{{ $.Values.prometheus.prometheusRule.addressPoolUsage.excludePools | quote }}} / metallb_allocator_addresses_total) * 100 > {{ .percent }}
+  expr: max by (namespace, pool, family, job) (sum without (state) (clarion_pool_addresses{state="used", pool!~{{ $.Values.prometheus.prometheusRule.addressPoolUsage.excludePools | quote }}}) / sum without (state) (clarion_pool_addresses{state=~"used|cool-down|free"})) * 100 > {{ .percent }}
   {{- with .labels }}
   labels:
     {{- toYaml . | nindent 4 }}
   {{- end }}
   annotations:
-    summary: pool {{ "{{" }} $labels.pool }} is more than {{ .percent }} % full
-    description: '{{ "{{" }} $value | printf "%.0f" }} % of the addresses of pool {{ "{{" }} $labels.pool }} are in use.'
+    summary: pool {{ "{{" }} $labels.pool }} is more than {{ .percent }} % full in {{ "{{" }} $labels.family }}
+    description: '{{ "{{" }} $value | printf "%.0f" }} % of the {{ "{{" }} $labels.family }} addresses of pool {{ "{{" }} $labels.pool }} are in use.'
     runbook_url: {{ $.Values.prometheus.prometheusRule.runbooks }}docs/monitoring.md#metallbaddresspoolusage
 {{- end }}
 {{- end }}

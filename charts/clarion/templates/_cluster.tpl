@@ -46,3 +46,26 @@
 {{- $served := .Capabilities.APIVersions.Has "clarion.dev/v1alpha1/AddressClaim" }}
 {{- if and .Values.controller.enabled (not (or .Values.crds.enabled .Values.crds.clarion $served)) }}yes{{ end }}
 {{- end }}
+
+{{- /*
+  The Secrets that speakers may read for BGP passwords, as a JSON list. An empty result permits all in the namespace. NetBox's token lies
+  there too and can write to the address plan, so with NetBox the default is those that the BGPPeers of the values and the cluster name.
+*/ -}}
+{{- define "clarion.passwordSecrets" -}}
+{{- if kindIs "slice" .Values.bgp.passwordSecrets }}{{ toJson .Values.bgp.passwordSecrets }}
+{{- else if .Values.netbox.url }}
+  {{- $peers := values (default dict .Values.bgpPeers) }}
+  {{- if .Capabilities.APIVersions.Has "metallb.io/v1beta2" }}
+    {{- $peers = concat $peers (default list (lookup "metallb.io/v1beta2" "BGPPeer" .Release.Namespace "").items) }}
+  {{- end }}
+  {{- $names := list }}
+  {{- range $peers }}{{ $names = append $names (dig "spec" "passwordSecret" "name" "" (default dict .)) }}{{ end }}
+  {{- $names | compact | uniq | sortAlpha | toJson }}
+{{- end }}
+{{- end }}
+
+{{- /* Argo CD knows that the cluster has the kind BGPPeer, but cannot list the peers. The default above could then end their sessions. */ -}}
+{{- define "clarion.cannotFindPasswords" -}}
+{{- $needsDefault := and .Values.netbox.url .Values.rbac.create .Values.speaker.enabled (not .Values.bgp.ignore) (not (kindIs "slice" .Values.bgp.passwordSecrets)) }}
+{{- if and $needsDefault (.Capabilities.APIVersions.Has "metallb.io/v1beta2") (not (lookup "v1" "Namespace" "" .Release.Namespace)) }}yes{{ end }}
+{{- end }}

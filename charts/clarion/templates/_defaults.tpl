@@ -78,6 +78,10 @@ prometheus:
       enabled: true
       labels:
         severity: critical
+    limitAlmostReached:
+      enabled: true
+      labels:
+        severity: warning
     servicePending:
       enabled: true
       labels:
@@ -209,9 +213,9 @@ speaker:
   wanConfig: false
   fastFailureDetection: true
   failoverProfile: fast
-  failoverReturnAfter: 90
+  failoverReturnAfter: preferred
   standInDuringUpdates: true
-  moveOnCordon: true
+  moveOnCordon: false
   moveWhenUnhealthy: true
   announceEvery: 180
   gratuitousARPInterval: 0
@@ -361,6 +365,9 @@ prometheus:
         percent:
         labels:
       excludePools:
+    limitAlmostReached:
+      enabled:
+      labels:
     servicePending:
       enabled:
       labels:

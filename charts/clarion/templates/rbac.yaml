@@ -812,7 +812,7 @@ subjects:
     name: '{{ include "clarion.serviceAccountName" (list . "speaker") }}'
     namespace: "{{ .Release.Namespace }}"
 {{- end }}
-{{- if and .Values.rbac.create .Values.speaker.enabled (not .Values.bgp.ignore) (ne (toJson .Values.bgp.passwordSecrets) "[]") }}
+{{- if and .Values.rbac.create .Values.speaker.enabled (not .Values.bgp.ignore) (ne (include "clarion.passwordSecrets" .) "[]") }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
@@ -829,8 +829,8 @@ rules:
     verbs:
       - list
       - watch
-    {{- with .Values.bgp.passwordSecrets }}
-    resourceNames: {{ toJson . }}
+    {{- with include "clarion.passwordSecrets" . }}
+    resourceNames: {{ . }}
     {{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1

@@ -82,7 +82,7 @@ spec:
             {{- if ne $speaker.failoverProfile "fast" }}
             - --failover-profile={{ $speaker.failoverProfile }}
             {{- end }}
-            {{- if ne (toString $speaker.failoverReturnAfter) "90" }}
+            {{- if ne (toString $speaker.failoverReturnAfter) "preferred" }}
             - --failover-return-after={{ $speaker.failoverReturnAfter }}
             {{- end }}
             {{- if not $speaker.standInDuringUpdates }}
@@ -91,8 +91,8 @@ spec:
             {{- if not $speaker.moveWhenUnhealthy }}
             - --move-when-unhealthy=false
             {{- end }}
-            {{- if not $speaker.moveOnCordon }}
-            - --move-on-cordon=false
+            {{- if $speaker.moveOnCordon }}
+            - --move-on-cordon=true
             {{- end }}
             {{- if ne (int $speaker.announceEvery) 180 }}
             - --announce-every={{ $speaker.announceEvery }}

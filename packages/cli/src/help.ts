@@ -67,7 +67,7 @@ const GROUPS: Readonly<Record<string, Readonly<Record<string, HelpEntry>>>> = {
       examples: {
         'Check the whole installation': 'clarion doctor',
         'Check it without connecting to any Service': 'clarion doctor --no-connect',
-        'Wait in a pipeline until Clarion is healthy': 'clarion doctor --wait 5m',
+        'Wait until Clarion and the Services of one namespace are healthy': 'clarion doctor -n shop --wait 5m',
       },
       asksSpeakers: true,
       exits: ['no finding is a problem; there may be warnings', 'a problem was found'],

@@ -143,9 +143,11 @@ describe('changes tell the truth', () => {
     expect((await say('explain shop/web', LAN + SERVICES + door)).includes('clarion.dev/reservation=door')).toBe(isNamed)
   })
 
-  test('a cordon hands addresses over', async () => {
-    const cordoned = '{apiVersion: v1, kind: Node, metadata: {name: n1}, spec: {unschedulable: true}}'
-    const said = await say(`plan -f ${write(cordoned)}`, LAN + SERVICES + nodeYaml('n1') + nodeYaml('n2'))
+  test('a cordon moves nothing, and an excluded node hands its addresses over', async () => {
+    const plan = (node: string) => say(`plan -f ${write(node)}`, LAN + SERVICES + nodeYaml('n1') + nodeYaml('n2'))
+    expect(await plan('{apiVersion: v1, kind: Node, metadata: {name: n1}, spec: {unschedulable: true}}')).toContain('0 of 6')
+    const labels = "{node.kubernetes.io/exclude-from-external-load-balancers: 'true'}"
+    const said = await plan(`{apiVersion: v1, kind: Node, metadata: {name: n1, labels: ${labels}}}`)
     expect(said).toMatch(/Handed .* n2 +from n1/)
     expect(said).not.toContain('from n2')
   })

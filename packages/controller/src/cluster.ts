@@ -107,7 +107,7 @@ export function connectServer(program: Program, client: ApiClient): Context {
     writeWithin: leader.writeWithin,
   })
   // The Lease is released only if no write can still be applied, so every effect of `cluster.perform` passes this counter.
-  const writes = countOpenWrites((effect) => cluster.perform(effect), leader.writeWithin, clock)
+  const writes = countOpenWrites((effect, isCurrent) => cluster.perform(effect, isCurrent), leader.writeWithin, clock)
   const connection: Connection = {
     cluster: { ...cluster, perform: writes.perform },
     lead: leader,

@@ -1,4 +1,5 @@
 /** The dependencies that all parts of the controller share. */
+import { hash } from 'node:crypto'
 import { type Cluster, isRefusal } from '@clarion/cluster'
 import { type Effect, isLeftToOthers } from '@clarion/core'
 import type { ApiClient } from '@clarion/kube'
@@ -10,6 +11,8 @@ import type { ControllerMetrics } from './metrics.ts'
 /** The dependencies from outside: real ones in the program, and virtual ones in the simulation. A folder has no client and no election. */
 export interface ControllerHost {
   readonly cluster: Cluster
+  /** The namespace of the pools. */
+  readonly namespace: string
   readonly client?: ApiClient
   readonly lead?: Election
   readonly log: Log
@@ -50,3 +53,6 @@ export function createContext<Host extends AnyHost>(flags: ControllerFlags, host
     },
   }
 }
+
+/** The hash from which the token of a release hold is made. The commands use the same one. */
+export const sha256 = (text: string): string => hash('sha256', text)

@@ -31,7 +31,7 @@ export const CONTROLLER_FLAGS = {
   'release-delay-seconds': {
     default: DELIBERATE_MS / 1_000,
     parse: integer(1, 86_400),
-    about: 'how long a Service keeps an address that an edit takes away, in case the next edit gives it back',
+    about: 'how long a Service younger than an hour keeps an address that an edit takes away',
   } as Flag<number>,
   'mark-pods-of-lost-nodes': {
     default: false,

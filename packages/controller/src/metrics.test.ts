@@ -1,9 +1,9 @@
-import { rebuildAddressIndex } from '@clarion/core'
+import { type Decision, rebuildAddressIndex, type ServiceKey } from '@clarion/core'
 import { parseIp } from '@clarion/inet'
 import { expect, test } from '@jest/globals'
-import { pool } from '../../core/src/allocate/testing/views.ts'
-import { reservation } from '../../core/src/reserve/testing/objects.ts'
-import { controllerMetrics, pendingByReason } from './metrics.ts'
+import { claim, pool, service } from '../../core/src/allocate/testing/views.ts'
+import { quota, reservation } from '../../core/src/reserve/testing/objects.ts'
+import { type ControllerMetrics, controllerMetrics } from './metrics.ts'
 
 test('the end of the webhooks’ certificate is absent until one is served', async () => {
   const metrics = controllerMetrics('1')
@@ -14,22 +14,75 @@ test('the end of the webhooks’ certificate is absent until one is served', asy
   expect(await read()).toBe('1893456000')
 })
 
-test('Services without an address are counted by reason; one that keeps an address while it waits for another is not pending', () => {
-  const refused = { decision: 'Refused', pool: undefined, lost: undefined } as const
-  const ip = parseIp('192.0.2.1')
-  const count = pendingByReason([
-    { ...refused, refusal: { why: 'NoPools' }, ips: [] },
-    { ...refused, refusal: { why: 'NoAddress' }, ips: [] },
-    { ...refused, refusal: { why: 'NoPools' }, ips: [] },
-    { ...refused, refusal: { why: 'NoAddress' }, ips: ip === undefined ? [] : [ip] },
-    { decision: 'NotOurs', why: 'OtherClass' },
+const seriesOf = async (metrics: ControllerMetrics, name: string) =>
+  (await metrics.registry.getSingleMetricAsString(name))
+    .split('\n')
+    .flatMap((line) => (line.startsWith(name) ? line.slice(name.length) : []))
+const refused = (why: 'NoPools' | 'NoAddress', ...ips: string[]): Decision => ({
+  decision: 'Refused',
+  refusal: { why },
+  ips: ips.flatMap((ip) => parseIp(ip) ?? []),
+  pool: undefined,
+  lost: undefined,
+})
+
+test('Services without an address are counted by reason and namespace; one that keeps an address while it waits is not pending', async () => {
+  const metrics = controllerMetrics('1')
+  const decisions = new Map<ServiceKey, Decision>([
+    ['shop/a', refused('NoPools')],
+    ['blog/a', refused('NoPools')],
+    ['shop/b', refused('NoAddress', '192.0.2.1')],
+    ['shop/c', { decision: 'NotOurs', why: 'OtherClass' }],
+    ['shop/d', refused('NoAddress')],
   ])
-  expect(count).toEqual(
-    new Map([
-      ['NoPools', 2],
-      ['NoAddress', 1],
-    ]),
-  )
+  metrics.decisions(decisions, new Set(['shop/d']))
+  expect(await seriesOf(metrics, 'clarion_services_pending')).toEqual(['{reason="WriteRefused"} 1', '{reason="NoPools"} 2'])
+  expect(await seriesOf(metrics, 'clarion_namespace_services_pending')).toEqual([
+    '{service_namespace="shop",reason="WriteRefused"} 1',
+    '{service_namespace="shop",reason="NoPools"} 1',
+    '{service_namespace="blog",reason="NoPools"} 1',
+  ])
+})
+
+test('the pending Services of too many namespaces share one series', async () => {
+  const metrics = controllerMetrics('1')
+  metrics.decisions(new Map(Array.from({ length: 500 }, (_, i) => [`team-${i}/web`, refused('NoPools')])), new Set())
+  const series = await seriesOf(metrics, 'clarion_namespace_services_pending')
+  expect([series.length, series.at(-1)]).toEqual([201, '{service_namespace="",reason="NoPools"} 300'])
+})
+
+test('quotas and the ranges of teams show how full they are, and only the fullest do if there are many', async () => {
+  const use = async (teams: number) => {
+    const services = Array.from({ length: teams + 1 }, (_, i) =>
+      service({ name: `s${i}`, namespace: `t${i % teams}`, ips: [`10.0.${i >> 8}.${i & 255}`] }),
+    )
+    const reservations = [
+      reservation('range', { addresses: ['10.0.0.0/29', '2001:db8::/64'], autoBindNamespaces: ['t0'] }),
+      reservation('vip', { addresses: ['10.0.3.1'], autoBind: [{ namespace: 't0', name: 'ingress' }] }),
+    ]
+    const quotas = [quota('each', { scope: 'EachNamespace', namespaceSelectors: [{}], ipv4: 4, ipv6: 0 })]
+    const metrics = controllerMetrics('1')
+    metrics.count(
+      rebuildAddressIndex({
+        services: new Map(services.map((one) => [one.key, one])),
+        claims: new Map(services.map((one) => claim(one.ips[0] ?? '', one, { pool: 'lan' })).map((one) => [one.address, one])),
+        namespaces: new Map(services.map(({ namespace }) => [namespace, new Map()])),
+        reservations: new Map(reservations.map((one) => [one.name, one])),
+        quotas: new Map(quotas.map((one) => [one.name, one])),
+        config: { pools: [pool('lan', ['10.0.0.0/22', '2001:db8::/64'])], l2Advertisements: [], bgp: undefined },
+        lbClass: undefined,
+      }),
+    )
+    return seriesOf(metrics, 'clarion_limit_use_ratio')
+  }
+  expect(await use(2)).toEqual([
+    '{kind="AddressQuota",name="each",service_namespace="t0",family="ipv4"} 0.75',
+    '{kind="AddressReservation",name="range",service_namespace="t0",family="ipv4"} 0.375',
+    '{kind="AddressQuota",name="each",service_namespace="t1",family="ipv4"} 0.25',
+    '{kind="AddressReservation",name="range",service_namespace="t0",family="ipv6"} 0',
+  ])
+  const many = await use(300)
+  expect([many.length, many[0]]).toEqual([200, '{kind="AddressReservation",name="range",service_namespace="t0",family="ipv4"} 1'])
 })
 
 test('a controller that does not lead any more counts no Services', async () => {

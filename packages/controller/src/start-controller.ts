@@ -1,9 +1,8 @@
 /** Starts the parts that assign addresses and report on them. The program and the simulation both enter here. */
-import { hash } from 'node:crypto'
 import type { KeptConfigAnswer } from '@clarion/cluster'
 import { type Allocator, startAllocator } from './allocation/allocator.ts'
 import { ConfigInForce } from './configuration/in-force.ts'
-import { type ControllerHost, createContext } from './context.ts'
+import { type ControllerHost, createContext, sha256 } from './context.ts'
 import type { ControllerFlags } from './flags.ts'
 import { leadOnFreshFacts } from './leader/fresh-lead.ts'
 import { createReport, type Report } from './status/report.ts'
@@ -23,9 +22,9 @@ export function startController(flags: ControllerFlags, host: ControllerHost, co
   const context = createContext(flags, { ...host, lead })
   if (copy !== undefined && 'unread' in copy) host.log.warn('kept configuration not read', { op: 'startup', error: copy.unread })
   const report = createReport(context)
-  const config = new ConfigInForce({ ...context, copy })
+  const config = new ConfigInForce({ ...context, copy, reportSize: report.keptCopySize })
   const releaseDelayMs = flags['release-delay-seconds'] * 1_000
-  const allocator = startAllocator({ ...context, config, report, releaseDelayMs, hash: (text) => hash('sha256', text) })
+  const allocator = startAllocator({ ...context, config, report, releaseDelayMs, hash: sha256 })
   const status = startStatus(context, { lead, config, allocator, report })
   return {
     started: allocator.started,

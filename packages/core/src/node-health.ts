@@ -54,7 +54,7 @@ export const HEALTH_WORDS: Readonly<Record<HealthReason, readonly [message: stri
   ],
   ClusterViewStale: [
     'the speaker does not reach the API server, so the rules of the node’s service proxy may be outdated too',
-    'check the node’s connection to the API server; if clients fail meanwhile, cordon the node',
+    'check the node’s connection to the API server; if clients fail meanwhile, label the node node.kubernetes.io/exclude-from-external-load-balancers=true',
   ],
 }
 

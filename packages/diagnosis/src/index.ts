@@ -8,6 +8,7 @@
  * examine.ts runs `doctor`, and explain/ runs `explain`. The evidence comes from these folders:
  *
  *     cluster/     reads objects, and queries the pods
+ *     ownership/   derives who has each IP, and which nodes are lost
  *     feed/        follows the speakers, for commands that keep running
  *     connect/     opens test connections to Services
  *     prediction/  estimates the outage that a dead node causes
@@ -71,7 +72,6 @@ export {
   groupServices,
   hasOtherAnnouncer,
   listAssignments,
-  listLost,
   type ServiceGroups,
 } from './evidence/survey.ts'
 export { examineInstallation } from './examine.ts'
@@ -81,9 +81,12 @@ export { explainService } from './explain/explain-service.ts'
 export { findSubject, parseSubject } from './explain/find-subject.ts'
 export { evaluateTarget } from './explain/target.ts'
 export { followSpeakers } from './feed/follow-speakers.ts'
-export type { Move, NodeReport, SpeakersReport } from './feed/report.ts'
+export type { Move, SpeakersReport } from './feed/report.ts'
+export { nodeWithTraffic, type OwnerReport } from './ownership/owners.ts'
+export { isAbsent, listLost, type NodeReport } from './ownership/ownership.ts'
 export { ACCEPTED_SECONDS, describeOutage, type NodeFailure } from './prediction/outage.ts'
 export { predictNodeFailures } from './prediction/predict.ts'
+export { readMovePolicy } from './prediction/site.ts'
 export {
   type AddressRow,
   type Count,
@@ -116,7 +119,6 @@ export {
   describeTroubles,
   isInScope,
   listHealthNotes,
-  type OwnerReport,
   type OwnerReports,
   ownerReports,
 } from './reports/owners.ts'

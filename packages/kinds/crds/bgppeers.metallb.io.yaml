@@ -206,7 +206,7 @@ spec:
                   default: 179
                 holdTime:
                   description: "Silence after which the peer counts as gone; 0s or at least 3s. Absent: three times keepaliveTime, or else
-                    90s."
+                    30s."
                   type: string
                 keepaliveTime:
                   description: "Time between keepalives, such as 30s. Absent: a third of the hold time."

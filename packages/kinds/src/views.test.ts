@@ -29,6 +29,15 @@ describe('a Node', () => {
       unschedulable: false,
     })
   })
+  test.each([
+    ['False', 'node is shutting down', true],
+    ['False', '[container runtime is down, node is shutting down]', true],
+    ['False', 'container runtime is down', undefined],
+    ['True', 'node is shutting down', undefined],
+  ])('with Ready=%s and the message %j', (status, message, isShuttingDown) => {
+    const conditions = [{ type: 'Ready', status, message }]
+    expect(viewNode(nodeSchema.parse({ metadata: { name: 'n1' }, status: { conditions } })).isShuttingDown).toBe(isShuttingDown)
+  })
   test('with a taint that shows it is off', () => {
     const tainted = (key: string) =>
       viewNode(nodeSchema.parse({ metadata: { name: 'n1' }, spec: { taints: [{ key: 'other' }, { key, effect: 'NoExecute' }] } }))

@@ -178,6 +178,16 @@ export async function createSaved(
   return { ...(await client.request({ method: 'POST', path, body: inNamespace(saved, namespace), warned })), warnings }
 }
 
+/** Deletes a claim, unless it has changed since it was read. */
+export function deleteUnchangedClaim(client: Client, { address, uid, resourceVersion }: ClaimView): Promise<ApiAnswer> {
+  const path = `${pathOf('AddressClaim')}/${claimName(address)}`
+  return client.request({
+    method: 'DELETE',
+    path,
+    body: { apiVersion: 'v1', kind: 'DeleteOptions', preconditions: { uid, resourceVersion } },
+  })
+}
+
 /** Extracts the texts from Warning headers, `299 - "text"` (RFC 7234 §5.5). Kubernetes sends UTF-8, which Node decodes as Latin-1. */
 function readWarnings(header: string): readonly string[] {
   const quoted = Buffer.from(header, 'latin1')

@@ -39,8 +39,9 @@ export {
   readAdmissionReview,
 } from './admission/reviews.ts'
 export { type ApiClusterOptions, openApiCluster } from './api-cluster.ts'
+export { backoffMs, FAST_BACKOFF } from './client/backoff.ts'
 export type { ApiAnswer, ApiClient, ApiRequest } from './client/client.ts'
-export { type ConnectOptions, connectApi, NoKubeconfig } from './client/connect.ts'
+export { type ConnectOptions, connectApi, listContexts, NoKubeconfig } from './client/connect.ts'
 export { type ApiFailure, isApiFailure } from './client/failure.ts'
 export { fromJson, toJson } from './client/json.ts'
 export { type MetricsReview, metricsReview } from './client/metrics-review.ts'

@@ -25,3 +25,6 @@ export function formatTime(at: string): string {
   if (date.toDateString() === new Date().toDateString()) return time
   return `${date.toLocaleDateString('en-GB', { day: 'numeric', month: 'short' })} ${time.slice(0, 5)}`
 }
+
+/** Says that a request of the page has failed. */
+export const NO_ANSWER = 'clarion ui does not answer. The page keeps trying.'

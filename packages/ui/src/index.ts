@@ -5,5 +5,6 @@
 export { type PageFile, pageFiles } from './files.ts'
 export { countOf, formatCount } from './format.ts'
 export { fragmentOf, type Route, readRoute, writeRoute } from './route.ts'
+export { markAsOld } from './stale.ts'
 export type { ServiceFilter } from './view.ts'
 export * from './view.ts'

@@ -11,7 +11,7 @@ export interface View {
   /** This changes whenever the view is rebuilt. The page then fetches the Services, search hits and open details again. */
   readonly revision: number
   readonly cluster: string
-  /** Says whether the cluster is watched, polled or unreachable. */
+  /** Says whether the cluster is watched or polled, or whether its API server or all its speakers have stopped answering. */
   readonly pace: 'live' | 'every 10 s' | 'not live'
   readonly verdict: Verdict
   readonly needs: readonly AttentionItem[]
@@ -34,6 +34,8 @@ export interface View {
 /** The page's headline on the health of the cluster. `more` is the line below the title. */
 export interface Verdict {
   readonly level: 'well' | 'bad' | 'unknown'
+  /** The faults that were known when the view became old. They stand before the title. */
+  readonly lastKnown?: string | undefined
   readonly title: string
   /** The page appends this time to the title, in the reader's time zone. */
   readonly since?: string
@@ -142,16 +144,26 @@ export interface PoolRow {
   readonly about: string
   readonly counts: Readonly<Record<AddressState, number>>
   /** The map of a small pool, which is drawn with a cell for each address. It is empty for a large or folded pool. */
-  readonly grid: readonly MapStretch[]
+  readonly grid: readonly MapRange[]
   /** For a large pool, a table of its first runs of consecutive addresses in the same state. */
   readonly stretches: Table
+  /** Says why these addresses need attention, such as "nearly full". It is empty if they need none, or if the counts show why. */
+  readonly warning?: string
 }
 
-export interface ListedPool extends PoolRow {
-  /** Says why the pool needs attention, such as "nearly full". It is empty if it needs none, or if the counts show why. */
-  readonly warning: string
+export interface ListedPool {
+  readonly name: string
+  /** One row for each IP family. */
+  readonly rows: readonly PoolRow[]
+  readonly needsAttention: boolean
   /** A folded pool is listed in a collapsed section, and its map appears only in its details. */
   readonly isFolded: boolean
+}
+
+/** One entry of a pool's spec.addresses. */
+export interface MapRange {
+  readonly written: string
+  readonly stretches: readonly MapStretch[]
 }
 
 export interface MapStretch {
@@ -194,6 +206,8 @@ export interface SessionCount {
 
 export interface Details {
   readonly title: string
+  /** The time of an event, which the page shows after the title in the reader's time zone. */
+  readonly at?: string | undefined
   readonly notes: readonly string[]
   readonly needs: readonly AttentionItem[]
   readonly pools: readonly PoolRow[]

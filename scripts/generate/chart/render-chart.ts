@@ -69,7 +69,7 @@ const ROLE_NEEDS: Readonly<Record<string, string>> = {
   'clarion-ask-speakers': '.Values.speaker.enabled',
   'clarion-bgp': '.Values.speaker.enabled (not .Values.bgp.ignore)',
   // A rule with an empty list of names would permit every Secret.
-  'clarion-bgp-passwords': '.Values.speaker.enabled (not .Values.bgp.ignore) (ne (toJson .Values.bgp.passwordSecrets) "[]")',
+  'clarion-bgp-passwords': '.Values.speaker.enabled (not .Values.bgp.ignore) (ne (include "clarion.passwordSecrets" .) "[]")',
 }
 
 function conditionOfRole(role: PlainObject): string {
@@ -80,7 +80,7 @@ function conditionOfRole(role: PlainObject): string {
 /** These lines continue the only rule of the Role for BGP passwords. */
 const narrowToPasswords = (object: PlainObject): string =>
   object.kind === 'Role' && textAt(object, 'metadata', 'name') === 'clarion-bgp-passwords'
-    ? '    {{- with .Values.bgp.passwordSecrets }}\n    resourceNames: {{ toJson . }}\n    {{- end }}\n'
+    ? '    {{- with include "clarion.passwordSecrets" . }}\n    resourceNames: {{ . }}\n    {{- end }}\n'
     : ''
 
 /** Uninstalling a release deletes no pool. */

@@ -151,7 +151,7 @@ export function valuesSchema(crds: readonly PlainObject[]): PlainObject {
         wanConfig: flag,
         fastFailureDetection: flag,
         failoverProfile: oneOf('fast', 'steady', 'fastest'),
-        failoverReturnAfter: { anyOf: [seconds(1), oneOf('never')] },
+        failoverReturnAfter: { anyOf: [seconds(1), oneOf('preferred', 'never')] },
         standInDuringUpdates: flag,
         moveOnCordon: flag,
         moveWhenUnhealthy: flag,

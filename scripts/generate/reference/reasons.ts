@@ -29,7 +29,8 @@ const REFUSALS: Readonly<Record<Refusal['why'] | 'WriteRefused', string>> = {
   NotEnoughClusterIPs: 'The Service requires dual stack, but has only one cluster IP.',
   AddressTaken: 'Another Service has the requested IP.',
   AddressReleasing: 'Another Service is just releasing the IP.',
-  AddressResting: 'The IP, or every free IP of the pool, is in a strict cool-down.',
+  AddressResting:
+    'The IP, or every free IP of the pool, is in a strict cool-down, or is kept for a Service of a restored backup.',
   SharingDiffers: 'The Services on a shared IP differ in their sharing key, traffic policy or selector.',
   PortInUse: 'Another Service uses the same port on the shared IP.',
   TooManySharers: 'The IP is already shared by 1,000 Services.',
@@ -40,10 +41,12 @@ const REFUSALS: Readonly<Record<Refusal['why'] | 'WriteRefused', string>> = {
   ReservationExpired: 'The requested reservation has expired.',
   ReservationChoosing: 'The controller is still choosing the reservation’s IPs.',
   ReservationExhausted: 'The reservation has no free IP of the Service’s family.',
+  ReservationAwaitsPool:
+    'A reservation binds the new Service, but no pool contains its IPs. Create the pool, or correct the reservation.',
   RequestContradicts: 'The Service requests a reservation, and an IP or pool outside it.',
   QuotaExceeded: 'An AddressQuota allows no more IPs.',
   NetBoxAwaited:
-    'The pool has [spares](reference/netbox.md#share-a-range-between-clusters), and the next sync with NetBox must make an IP available for the Service.',
+    'The pool follows NetBox, and has not synced yet. Or it has [spares](reference/netbox.md#share-a-range-between-clusters), and the next sync must make an IP available.',
   RestoreUnderWay:
     'The restored Service cannot have its former IP. It waits 20 s, so that the other Services get theirs first. During `clarion restore --move`, it waits until its former IP is free.',
   PoolChanged: 'The Service requests another pool, and moves there.',
@@ -52,10 +55,12 @@ const REFUSALS: Readonly<Record<Refusal['why'] | 'WriteRefused', string>> = {
   NoAddress: 'The Service’s status has no IP yet.',
   UnreadableAddresses: 'The Service’s status contains an invalid IP, which the controller replaces.',
   PoolJustGone:
-    'An edit takes the IP away. The Service keeps it for `controller.releaseDelaySeconds`, in case the next edit gives it back.',
+    'An edit takes the IP away. The Service is younger than an hour, so it keeps the IP only for `controller.releaseDelaySeconds`, in case the next edit gives it back. The condition stays True, and says when the IP goes.',
   MassReleaseHeld:
-    'The Service keeps its IP until you [confirm the release](change-a-pool.md#confirm-a-mass-release), or its owner requests another IP or pool, as the event says. Before the first pool no confirmation is offered: create a pool that has the IP.',
+    'The Service keeps its IP until you [confirm the release](change-a-pool.md#confirm-a-mass-release), or its owner requests another IP or pool, as the event says. The condition stays True. Before the first pool no confirmation is offered: create a pool that has the IP.',
   FactsIncomplete: 'The controller cannot read some objects, so it releases no IP. Its log names them.',
+  ConfigurationUnread:
+    'The controller reads the reservations before it assigns an IP, and the pools too before an edit takes one away. The API server fails that read, so the Service waits. The controller’s log has the error.',
   OtherAllocatorActive: 'Another controller assigns IPs to the same Services, so Clarion assigns none.',
   WriteRefused:
     'A role, an admission policy or a webhook refuses the controller’s write. The message has the API server’s reason.',
@@ -68,9 +73,9 @@ const MOVES: Readonly<Record<Because, string>> = {
   HolderUnhealthy:
     'The former owner keeps failing a health check that the new owner passes. The events of its Node name the check.',
   HolderUnfit:
-    'The former owner is cordoned or isolated, has lost its pod network or its route to the clients, or is no longer eligible.',
-  PodsTerminating: 'All pods of a `Local` Service on the former owner are terminating, and the new owner has a ready one.',
-  BetterCandidate: 'The IP failed back to a node that ranks higher.',
+    'The former owner is isolated, has lost its pod network or its route to the clients, is no longer eligible, or with `moveOnCordon` is cordoned.',
+  PodsTerminating: 'The former owner is shutting down, or all its pods of a `Local` Service are terminating.',
+  BetterCandidate: 'The IP failed back to a node that ranks higher, or joined the rest of its Service on one node.',
   Vacant: 'No node announced the IP.',
   TableChanged: 'A Service, its endpoints, a node or an advertisement changed.',
   PodsChanged: 'A speaker’s pod came or went, in a cluster without gossip.',
@@ -112,7 +117,7 @@ const CHANGES: Readonly<Record<ChangeWord, string>> = {
   Given: 'The Service gets an IP.',
   Moved: 'The Service gets another IP.',
   Lost: 'The Service loses its IP.',
-  Held: 'The Service keeps its IP until you confirm a mass release. A second table shows the result of confirming.',
+  Held: 'The Service keeps its IP until you confirm the release. A second table shows the result of confirming.',
   Refused: 'A Service in your files gets no IP.',
   Handed: 'Another node announces the IP.',
   Widened: 'More interfaces or nodes can announce the IP in layer 2. A warning names them.',

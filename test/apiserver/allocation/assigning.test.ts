@@ -166,7 +166,7 @@ describe('the controller on an API server', { timeout: 180_000 }, () => {
     await stage.makePool('overlap', ['192.0.2.128/25'])
     await controller.log.message('configuration refused', { within: READY_MS, since: mark })
     await stage.makeService('meanwhile')
-    assert.equal(await stage.assigned('meanwhile'), '192.0.2.0')
+    assert.equal(await stage.assigned('meanwhile'), '192.0.2.2')
     await stateIs('Invalid', /overlap/)
     await stage.lane.admin('DELETE', `${POOLS_AT}/overlap`)
     await controller.log.message('config loaded', { within: READY_MS, since: mark })

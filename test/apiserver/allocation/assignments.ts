@@ -61,6 +61,7 @@ export function unfinished(services: readonly PlainObject[], claims: readonly Pl
   const without = services.filter((service) => statusAddresses(service).length === 0).map((s) => `${keyOf(s)} has no address`)
   const stale = claims.flatMap((claim) => {
     const address = addressOfClaim(claim)
+    if (phaseOf(claim) === 'Resting') return []
     if (phaseOf(claim) !== 'Assigned') return [`the claim of ${address} is ${phaseOf(claim)}`]
     return shown.has(address) ? [] : [`${address} is claimed for ${holderOf(claim).key}, which does not show it`]
   })

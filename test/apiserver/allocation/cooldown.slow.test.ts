@@ -17,13 +17,13 @@ describe('resting addresses on an API server', { timeout: 180_000 }, () => {
     controller = await stage.programs.controller({ args: ['--ml-secret-name', 'memberlist'] })
     await controller.log.message('config loaded', { within: READY_MS })
   }
-  const annotate = async (rests: string | null) => {
+  const annotate = async (rests: string) => {
     const annotations = { 'clarion.dev/rest-released': rests }
     await stage.lane.admin('PATCH', `${POOLS_AT}/web`, { metadata: { annotations } }, MERGE)
   }
   /** From `kubectl get addressclaims`. */
   const phaseOf = (address: string) => {
-    const claim = stage.claims().find((one) => textAt(one, 'spec', 'address') === address)
+    const claim = [...stage.claims(), ...stage.cooldowns()].find((one) => textAt(one, 'spec', 'address') === address)
     return claim && at(claim, 'status')
   }
   const phase = (address: string, wanted: string | undefined) =>
@@ -58,7 +58,7 @@ describe('resting addresses on an API server', { timeout: 180_000 }, () => {
     assert.equal(await stage.assigned('third'), '192.0.2.0')
     await stage.remove('third')
     await phase('192.0.2.0', 'Resting')
-    await annotate(null)
+    await annotate('1s')
     await phase('192.0.2.0', undefined)
   })
 

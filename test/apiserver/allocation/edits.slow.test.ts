@@ -9,11 +9,11 @@ import { type Kind, type PlainObject, pathOf, textAt } from '@clarion/kinds'
 import { NAMESPACE } from '@clarion/lab/cluster/manifests'
 import { ipsIn } from '../../edits/judge.ts'
 import { type Played, playEdits } from '../../edits/play.ts'
-import { fileOf, manifestsOf, NODES, TEAMS, type Write } from '../../edits/site.ts'
+import { fileOf, manifestsOf, NODES, type Site, TEAMS, type Write } from '../../edits/site.ts'
 import { findToken, reportsHold } from '../../edits/token.ts'
 import { clarion } from '../support/clarion.ts'
 import { MERGE } from '../support/lane.ts'
-import type { RunningProgram } from '../support/programs.ts'
+import { AGED, type RunningProgram } from '../support/programs.ts'
 import { openStage, STATES_AT, type Stage } from '../support/stage.ts'
 import { statusAddresses } from './assignments.ts'
 
@@ -28,10 +28,15 @@ async function chooseEdits(): Promise<ReadonlyMap<string, Played>> {
     const played: Played = (await playEdits(seed).next()).value
     const { names, writes, planned, after } = played
     const title = `${names.join(' and ')}: ${after.isHeld ? 'held' : `plan exits ${planned.code}`}`
+    const hasOneAge = new Set(Object.values(played.site.services).map(({ isEstablished }) => isEstablished)).size === 1
+    if (!hasOneAge) continue // At a real API server the programs can only take all Services to be old, or none.
     if (planned.code === 1 || (writes.length > 1 && names.length === 1)) chosen.set(title, played)
   }
   return chosen
 }
+
+const preloadFor = ({ services }: Site): readonly string[] =>
+  Object.values(services).some(({ isEstablished }) => isEstablished) ? [AGED] : []
 
 const chosen = await chooseEdits()
 
@@ -62,7 +67,10 @@ describe('random edits at an API server', { timeout: 900_000 }, () => {
       const status = { loadBalancer: { ingress: ipsIn(before, name).map((ip) => ({ ip })) } }
       await stage.lane.admin('PATCH', `${pathOf('Service', namespace)}/${name}/status`, { status }, MERGE)
     }
-    controller = await stage.programs.controller({ args: [`--release-delay-seconds=${DELAY_SECONDS}`] })
+    controller = await stage.programs.controller({
+      preload: preloadFor(site),
+      args: [`--release-delay-seconds=${DELAY_SECONDS}`],
+    })
     await controller.log.message('leading', { within: WITHIN_MS })
     const isAdopted = (one: PlainObject) =>
       statusAddresses(one).length === 0 || textAt(one, 'metadata', 'annotations', 'metallb.io/ip-allocated-from-pool')
@@ -73,7 +81,10 @@ describe('random edits at an API server', { timeout: 900_000 }, () => {
   const isHeld = () => reportsHold(stage.witness.now(STATES_AT)[0])
   const readIps = (name: string) =>
     statusAddresses(stage.services().find((one) => textAt(one, 'metadata', 'name') === name) ?? {})
-  const run = (...words: string[]) => clarion(words, { KUBECONFIG: stage.lane.server.kubeconfig('admin') })
+  function run(site: Site, ...words: string[]) {
+    const imports = preloadFor(site).map((module) => `--import ${module}`)
+    return clarion(words, { KUBECONFIG: stage.lane.server.kubeconfig('admin'), NODE_OPTIONS: imports.join(' ') })
+  }
 
   before(async () => {
     stage = await openStage(['192.0.2.0/24'])
@@ -88,7 +99,7 @@ describe('random edits at an API server', { timeout: 900_000 }, () => {
       await install(played)
       const file = join(stage.lane.server.folder, 'edit.json')
       writeFileSync(file, JSON.stringify({ kind: 'List', items: fileOf(site, edited) }))
-      const said = await run('plan', '--prune', '-f', file)
+      const said = await run(site, 'plan', '--prune', '-f', file)
       assert.equal(said.code, planned.code, said.printed + said.complained)
 
       for (const one of writes) await write(one)
@@ -99,7 +110,8 @@ describe('random edits at an API server', { timeout: 900_000 }, () => {
       await stage.witness.until(JSON.stringify(expected), () => isDeepStrictEqual(see(), expected), WITHIN_MS)
       await sleep((DELAY_SECONDS + 1) * 1_000) // A wrong release would happen by then.
       assert.deepEqual(see(), expected)
-      if (after.token !== undefined) assert.match((await run('pools')).printed, new RegExp(`confirm-release=${readToken()}`))
+      if (after.token !== undefined)
+        assert.match((await run(site, 'pools')).printed, new RegExp(`confirm-release=${readToken()}`))
     })
   }
 })

@@ -66,7 +66,7 @@ describe('the pool CRD deleted under assigned Services', { timeout: 180_000 }, (
     assert.deepEqual([status, words], [503, ['IPAddressPool: Missing']])
     await nothingLost()
     const events = await stage.lane.admin('GET', `/api/v1/namespaces/${NAMESPACE}/events`)
-    assert.match(JSON.stringify(events), new RegExp(`${SERVICES} of ${SERVICES} Services would lose their addresses at once`))
+    assert.match(JSON.stringify(events), new RegExp(`${SERVICES} of ${SERVICES} Services would lose their addresses, because`))
   })
 
   test('a Service that is deleted meanwhile is released all the same', async () => {

@@ -45,7 +45,7 @@ describe('a restored backup', { timeout: 180_000 }, () => {
     const [reservation] = listOf(await stage.lane.admin('GET', RESERVATIONS_AT))
     return { addresses: Object.fromEntries(services), chosen: at(reservation, 'status', 'chosen') }
   }
-  const restingClaim = () => stage.claims().find((one) => textAt(one, 'status', 'phase') === 'Resting')
+  const restingClaim = () => stage.cooldowns()[0]
   async function awaitBackedUp() {
     await eventually('every object to have its annotation', async () => {
       const objects = [...stage.services(), ...listOf(await stage.lane.admin('GET', RESERVATIONS_AT)), restingClaim()]

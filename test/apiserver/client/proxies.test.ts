@@ -46,6 +46,15 @@ for (const scheme of ['http', 'socks5']) {
     assert.deepEqual(await client.request({ method: 'GET', path: '/' }), { ok: true, body: {} })
   })
 
+  test(`${scheme}: a proxy is found at an IPv6 address`, async (context) => {
+    const workerData = { pair: selfSigned('localhost', Date.now()), tunnels: join(import.meta.dirname, 'tunnels.ts') }
+    const thread = new Worker(IN_THREAD, { eval: true, workerData })
+    context.after(() => thread.terminate())
+    const [[serverPort, proxyPort]] = await once(thread, 'message')
+    const client = await connectThrough(context, `${scheme}://[::1]:${proxyPort}`, serverPort)
+    assert.deepEqual(await client.request({ method: 'GET', path: '/' }), { ok: true, body: {} })
+  })
+
   test(`${scheme}: a request ends at its own time limit although the proxy is silent`, async (context) => {
     const proxy = createServer((socket) => context.after(() => socket.destroy())).listen(0, '127.0.0.1')
     context.after(() => proxy.close())

@@ -112,9 +112,10 @@ describe('clarion backup and restore', { timeout: 180_000 }, () => {
   test('a restore names a Service that cannot have its address', async () => {
     await stage.remove('web')
     await stage.witness.until('its claim to go', () => stage.claims().length === 2)
-    await serve('other')
+    await stage.makeService('other', {}, { 'metallb.io/loadBalancerIPs': '192.0.2.128' })
+    await stage.assigned('other')
     const { code, printed } = await ask('restore', file)
-    assert.deepEqual([code, /default\/web +192.0.2.128 +AddressTaken +default\/other has/.test(printed)], [1, true], printed)
+    assert.deepEqual([code, /default\/web +192.0.2.128 +AddressTaken +default\/other requests/.test(printed)], [1, true], printed)
   })
 
   test('a restore leaves out objects that were renamed since, and names the others with the server’s warnings', async () => {

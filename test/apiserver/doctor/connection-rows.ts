@@ -20,7 +20,7 @@ import {
   shopTo,
   toCidr,
 } from './proxy.ts'
-import { addShop, advertisement, endpoints, IN_EXTRA, pool, type Row, service } from './row.ts'
+import { addShop, advertisement, EXCLUDED, endpoints, IN_EXTRA, labelNodes, pool, type Row, service } from './row.ts'
 import { NODES, type Site } from './site.ts'
 
 /** The nodes listen only on HTTP_PORT. */
@@ -80,8 +80,8 @@ const UNREACHABLE: readonly Omit<Row, 'is'>[] = [
   },
   {
     name: 'only the owner drops what it should forward, and the first aid helps',
-    says: /node port 30080 fails on (n\d), and works on n\d and n\d.*first aid, run: kubectl --kubeconfig=\S+ cordon \1\..*connections break/s,
-    fix: command(/^as first aid, run: (kubectl .*? cordon n\d)\. /),
+    says: /node port 30080 fails on (n\d), and works on n\d and n\d.*first aid, run: kubectl --kubeconfig=\S+ label node \1 \S+=true\..*connections break/s,
+    fix: command(/^as first aid, run: (kubectl .*? label node n\d \S+=true)\. /),
     async arrange(site) {
       await addShop(site, shopTo(HTTP_PORT))
       const owner = site.lan.node(inElectionOrder(IP as Ip, NODES, rank)[0] ?? '')
@@ -95,8 +95,7 @@ const UNREACHABLE: readonly Omit<Row, 'is'>[] = [
         ),
         setRules(site, [`tcp dport ${NODE_PORT} redirect to ${HTTP_PORT}`], 'nat', others),
       ]
-      const cordon = (unschedulable: boolean) => site.apply(site.nodeObject(owner.name, owner.ip, { unschedulable }))
-      site.afterRow(() => Promise.all([cordon(false), ...heals.map((heal) => heal())]))
+      site.afterRow(() => Promise.all([labelNodes(site, [owner.name], { [EXCLUDED]: null }), ...heals.map((heal) => heal())]))
       return undefined
     },
   },

@@ -15,6 +15,7 @@ import { type Faults, faultsOf } from '@clarion/lab/network/faults'
 import { buildLan, type Host, type Lan } from '@clarion/lab/network/topology'
 import { METALLB_AT } from '../support/lane.ts'
 import { makeNode } from '../support/nodes.ts'
+import { AGED } from '../support/programs.ts'
 import { openStage, type Stage } from '../support/stage.ts'
 
 export const SERVERS = ['192.0.2.1', '192.0.2.2'] as const
@@ -97,7 +98,8 @@ function buildRig(stage: Stage, { controllerArgs = [], speakerArgs = [], portOf 
   const startController = async (host: Host): Promise<Program> => {
     const ports = ['--port', String(METRICS_PORTS.controller), '--health-probe-port', '17473', '--webhook-mode', 'disabled']
     const args = ['--kubeconfig', ofController, '--ml-secret-name', 'memberlist', ...ports, ...controllerArgs]
-    const env = { METALLB_NAMESPACE: NAMESPACE }
+    // The Services of routed-site.ts are established, so that the deletion of their pools is held.
+    const env = { METALLB_NAMESPACE: NAMESPACE, NODE_OPTIONS: `--import ${AGED}?prefix=local` }
     return awaitLine(
       start({ name: `controller ${host.name}`, host, ...nodeProgram(CONTROLLER, args), env }, lifetime),
       'config loaded',

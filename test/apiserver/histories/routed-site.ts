@@ -1,5 +1,5 @@
 /**
- * The BGP side of a history: a router that gets all addresses, and five Services of policy Local, which are enough for a mass release.
+ * The BGP side of a history: a router that gets all addresses, and five established Services of policy Local.
  * Their pool `near` is announced in both ways, and their pool `far` only by BGP.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -107,7 +107,7 @@ export class RoutedSite {
   async holdRelease(): Promise<Fault> {
     const { stage } = this.#rig
     await stage.lane.admin('DELETE', `${POOLS_AT}/near`)
-    await sleep(this.#dice.pick([0, 2_500])) // The first pool alone is no mass release, so its release is only delayed.
+    await sleep(this.#dice.pick([0, 2_500])) // The kept configuration gets one earlier version, or two.
     await stage.lane.admin('DELETE', `${POOLS_AT}/far`)
     await stage.stateSays('controller', 'Invalid', /MassReleaseHeld/)
     return { words: 'delete two pools, whose release is held', mend: () => this.#makePools() }

@@ -117,14 +117,19 @@ describe('the chart', { skip: whyNoKubectl() ?? false, timeout: 240_000 }, () =>
     assert.match(JSON.stringify(findKind(objects, 'PrometheusRule')), /ClarionServicePending/)
   })
 
-  for (const [bgp, readable] of [
+  const netbox = { url: 'https://netbox.example', tokenSecret: 'netbox-token', pools: ['lan'] }
+  const signedPeer = { spec: { myASN: 64_512, peerASN: 64_500, peerAddress: '192.0.2.1', passwordSecret: { name: 'router' } } }
+  for (const [bgp, readable, others = {}] of [
     [{}, ['clarion-memberlist', 'all']],
     [{ passwordSecrets: ['a', 'b'] }, ['clarion-memberlist', 'a', 'b']],
     [{ passwordSecrets: [] }, ['clarion-memberlist']],
     [{ ignore: true }, ['clarion-memberlist']],
+    [{}, ['clarion-memberlist'], { netbox }],
+    [{}, ['clarion-memberlist', 'router'], { netbox, bgpPeers: { tor: signedPeer } }],
+    [{ passwordSecrets: ['a'] }, ['clarion-memberlist', 'a'], { netbox }],
   ] as const) {
-    test(`with bgp: ${JSON.stringify(bgp)} lets speakers read the Secrets ${readable}`, async () => {
-      const objects = await render({ bgp })
+    test(`with bgp: ${JSON.stringify(bgp)} and [${Object.keys(others)}] lets speakers read the Secrets ${readable}`, async () => {
+      const objects = await render({ bgp, ...others })
       const bindings = objects.filter(({ subjects }) => JSON.stringify(subjects ?? []).includes('"clarion-speaker"'))
       const bound = bindings.map((one) => textAt(one, 'roleRef', 'name'))
       const rules = objects.filter((one) => bound.includes(textAt(one, 'metadata', 'name'))).flatMap(({ rules }) => rules ?? [])

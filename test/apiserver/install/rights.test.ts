@@ -242,6 +242,13 @@ describe('the programs with the roles, environment and pods of the manifest', {
     assert.deepEqual(statusAddresses(stage.service('web') ?? {}), [ADDRESS])
   })
 
+  test('the end of a cool-down deletes its claim', async () => {
+    assert.equal(stage.cooldowns().length, 1)
+    const annotations = { 'clarion.dev/rest-released': '1s' }
+    await lane.admin('PATCH', `${METALLB_AT}/ipaddresspools/web`, { metadata: { annotations } }, MERGE)
+    await stage.witness.until('the cool-down to end', () => stage.cooldowns().length === 0)
+  })
+
   test('their metrics need a token with the right, and have the right values', async () => {
     const token = lane.server.token('admin')
     const { status, body } = await getHttp(owner(), 'https://127.0.0.1:9120/metrics', stage.lifetime, token)

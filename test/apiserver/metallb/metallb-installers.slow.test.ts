@@ -164,7 +164,6 @@ describe('clarion plan and MetalLB’s installers', { skip: whyNoKubectl() ?? wh
       'spec.containers[0].resources.limits': '{"memory":"144Mi"}',
       'spec.containers[0].ports[*].containerPort': '9130 7947 7947',
       'spec.containers[0].args[2:]': '--lb-class=example.com/edge --port=9130 --ml-bindport=7947',
-      'spec.containers[0].env[?(@.name=="CLARION_MOVE_ON_CORDON")].value': 'false',
     }))
       assert.equal(await ofSpeaker(path), expected, path)
     const names = async (kinds: string) => (await get(kinds)).map((one) => textAt(one, 'metadata', 'name'))

@@ -193,7 +193,7 @@ describe('Clarion instead of MetalLB', { skip: whyNoKubectl() ?? false, timeout:
       assert.equal(status, 503)
       assert.ok(words.includes('IPAddressPool: Missing'), words.join())
       const events = JSON.stringify(await lane.admin('GET', `/api/v1/namespaces/${NAMESPACE}/events`))
-      assert.match(events, new RegExp(`${SERVICES} of ${SERVICES} Services would lose their addresses at once`))
+      assert.match(events, new RegExp(`${SERVICES} of ${SERVICES} Services would lose their addresses`))
     })
 
     test('the manifest and the pools applied again: work continues, and no Service was changed', async () => {

@@ -154,13 +154,13 @@ function valuesOf({ while: bad, after: good, counts }: AlertCase): string {
 
 /** Quiet for five minutes, then ten in which it fires at the end, then thirty in which it is quiet at the end. */
 function promtoolTest(alertCase: AlertCase) {
-  const { alert, beside = [], series, alike = [], while: bad, labels, severity, summary } = alertCase
+  const { alert, beside = [], series, alike = [], while: bad, shown = bad, labels, severity, summary } = alertCase
   const rule = alertRules().find((one) => one.alert === alert)
   const changing = [series, ...alike].map((name) => ({ series: name, values: valuesOf(alertCase) }))
   const none = { alertname: alert, exp_alerts: [] }
   const description = String(at(rule, 'annotations', 'description'))
     .replace(/\{\{ \$labels\.(\w+) \}\}/g, (_, label: string) => labels[label] ?? '')
-    .replace('{{ $value | printf "%.0f" }}', String(bad))
+    .replace('{{ $value | printf "%.0f" }}', String(shown))
   const annotations = { summary, description, runbook_url: at(rule, 'annotations', 'runbook_url') }
   return {
     rule_files: ['rules.yaml'],

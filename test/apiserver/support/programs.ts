@@ -11,6 +11,9 @@ import { freePorts } from './free-port.ts'
 const DIST = join(import.meta.dirname, '..', '..', '..', 'dist')
 const env = { METALLB_NAMESPACE: NAMESPACE }
 
+/** A module for `preload`. The controller then holds each loss, because it takes all Services to be older than an hour. */
+export const AGED = new URL('aged.mjs', import.meta.url).href
+
 export interface RunningProgram extends Program {
   /** The answer of /readyz: its status, and its words. */
   ready(): Promise<{ readonly status: number; readonly words: readonly string[] }>

@@ -20,9 +20,11 @@ export interface Stage {
   readonly lifetime: Lifetime
   readonly programs: ApiPrograms
   readonly witness: Witness
-  /** The present Services of type LoadBalancer, and claims. */
+  /** The present Services of type LoadBalancer. */
   services(): readonly PlainObject[]
+  /** The present claims, without those in cooldown. */
   claims(): readonly PlainObject[]
+  cooldowns(): readonly PlainObject[]
   /** The Service of this name in `default`. */
   service(name: string): PlainObject | undefined
   address(name: string): string | undefined
@@ -61,7 +63,8 @@ export async function openStage(pool: readonly string[]): Promise<Stage> {
     programs: openApiPrograms(lane.server, lifetime),
     witness,
     services,
-    claims: () => witness.now(CLAIMS_AT),
+    claims: () => witness.now(CLAIMS_AT).filter((claim) => !isInCooldown(claim)),
+    cooldowns: () => witness.now(CLAIMS_AT).filter(isInCooldown),
     service: find,
     address(name) {
       const one = find(name)
@@ -122,6 +125,7 @@ export async function openStage(pool: readonly string[]): Promise<Stage> {
   return stage
 }
 
+const isInCooldown = (claim: PlainObject): boolean => textAt(claim, 'status', 'phase') === 'Resting'
 const isInDefault = (one: PlainObject): boolean => textAt(one, 'metadata', 'namespace') === 'default'
 
 /** The controller's writes to one Service in the audit log: `patch /api/v1/…/status 200`. */

@@ -43,20 +43,22 @@ const SERVICES: Readonly<Record<string, readonly [number, ...string[]]>> = {
   'mail/smtp': [201, '25/TCP', '587/TCP'],
 }
 
-/** Returns the nodes of a Service's pods. */
-type PlacePods = (key: string) => readonly string[]
+/** Returns the nodes of a Service's pods, or undefined for an endpoint outside the cluster. */
+type PlacePods = (key: string) => readonly string[] | undefined
 
-/** Without `placePods`, each Service has one endpoint outside the cluster, which no node's death affects. */
-export async function openSmallCluster(placePods?: PlacePods): Promise<SmallCluster> {
+/**
+ * Without `placePods`, each Service has one endpoint outside the cluster, which no node's death affects. By default no address
+ * fails back, so none moves unless a test makes it move.
+ */
+export async function openSmallCluster(placePods?: PlacePods, returnAfter = 'never'): Promise<SmallCluster> {
   const stage = await openStage(['192.0.2.128/26'])
   const { lane, lifetime, programs } = stage
   const lan = buildLan({ prefix: 'clarion-ui', nodes: 3, lifetime })
   await Promise.all([configure(stage), registerNodes(stage, lan)])
   const controller = await programs.controller({ args: ['--ml-secret-name', 'memberlist'] })
   await controller.log.message('gossip secret created', READY)
-  // No address moves unless a test makes it move.
   const speakers = lan.nodes.map((node) =>
-    programs.speaker(node, lane.server.kubeconfig('speaker'), ['--failover-return-after=never']),
+    programs.speaker(node, lane.server.kubeconfig('speaker'), [`--failover-return-after=${returnAfter}`]),
   )
   await Promise.all(speakers.map(({ log }) => log.message('joined', READY)))
   for (const [key, [last]] of Object.entries(SERVICES))

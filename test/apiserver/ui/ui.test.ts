@@ -232,7 +232,7 @@ describe('the page', { skip: whyNoLan() ?? whyNoBrowser() ?? false, timeout: 480
 
   test('says when the command has ended, which has only read, and no Secret', async () => {
     assert.equal(await ui.stop(), 'ended with code 0')
-    await awaitVerdict(page, 'unknown', 'clarion ui has ended')
+    await awaitVerdict(page, 'bad', /is lost\. clarion ui has ended/)
     const asked = readAudit(cluster.lane.server).filter(({ user }) => user === 'viewer')
     assert.deepEqual(new Set(asked.map(({ verb }) => verb)), new Set(['get', 'list', 'watch']))
     assert.deepEqual(

@@ -122,7 +122,7 @@ describe('admission', { timeout: 240_000 }, () => {
     accepted(deleted)
     assert.match(
       deleted.warnings.join('\n'),
-      /IPAddressPool\/first: for default\/svc-\d, .* and 2 more the controller holds back a mass release/,
+      /IPAddressPool\/first: for default\/svc-\d, .* and 2 more the address is replaced by another one/,
     )
     const shrunk = await stage.lane.ask(
       'PATCH',

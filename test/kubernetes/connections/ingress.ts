@@ -50,7 +50,7 @@ export async function measureIngress(
   const { kubectl } = cluster
   await kubectl.apply(renderIngress(server, values))
   await waitForRollout(cluster)
-  await kubectl.apply(renderService(values)) // A Service that comes first starts on any node, and fails back during the event.
+  await kubectl.apply(renderService(values)) // A Service that comes first starts on whichever node has a ready pod first.
   const address = await waitForAddress(kubectl, 'ingress')
   const traffic = startTraffic(cluster, [`http://${address}`])
   try {

@@ -23,7 +23,6 @@ export const SPEAKERS = `-n ${NAMESPACE} -l app.kubernetes.io/component=speaker`
 
 /** The Helm values that keep connections. */
 export const OPTIONS_ON = {
-  speaker: { failoverReturnAfter: 'never' },
   markPodsOfLostNodes: { enabled: true },
 }
 

@@ -15,6 +15,8 @@ const CALM_WITHIN_MS = 90_000
 export interface Harm {
   /** The number of held connections that broke. */
   readonly broken: number
+  /** How often any of them broke. A broken connection is opened again, so it can break several times. */
+  readonly breaks: number
   /** How often the most affected held connection broke. */
   readonly breaksEach: number
   /** The number of new connections that failed at the most affected address. */
@@ -27,7 +29,7 @@ export interface Harm {
   readonly failingMs: number
 }
 
-export const NO_HARM: Harm = { broken: 0, breaksEach: 0, failed: 0, cut: 0, lastFailureMs: 0, failingMs: 0 }
+export const NO_HARM: Harm = { broken: 0, breaks: 0, breaksEach: 0, failed: 0, cut: 0, lastFailureMs: 0, failingMs: 0 }
 
 export interface Traffic {
   /** Resolves when no connection has failed or broken for three seconds from now. */
@@ -84,6 +86,7 @@ function countHarm(lines: readonly LogLine[], startedAt: number): Harm {
   const times = failed.map(({ fields }) => Math.round(Number(fields.at) - startedAt))
   return {
     broken: breaks.length,
+    breaks: broken.length,
     breaksEach: Math.max(0, ...breaks),
     failed: Math.max(0, ...countBy(failed, 'address')),
     cut: cut.length,

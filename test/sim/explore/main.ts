@@ -3,11 +3,17 @@
  * the behaviour of the rules must keep the hash of their effects.
  */
 import { createHash } from 'node:crypto'
+import { readArguments } from '../../../scripts/arguments.ts'
 import { GOSSIP_ALONE, Scoreboard, THIS_CODE } from '../../chaos/scoreboard.ts'
 import { historyOf, judgeCase, listCases, OFFSETS_MS } from './explore.ts'
 import { SmallLan } from './lan.ts'
 
-const offsetsMs = process.argv.length > 2 ? process.argv.slice(2).map(Number) : OFFSETS_MS
+const USAGE = `npm run test:search -- [OFFSET…]
+
+Plays every pair of faults on the rules of failover, with these offsets in milliseconds between them (test/chaos/README.md#the-search).`
+
+const { positionals } = readArguments(USAGE, { allowPositionals: true })
+const offsetsMs = positionals.length > 0 ? positionals.map(Number) : OFFSETS_MS
 const hash = createHash('sha256')
 const scoreboard = new Scoreboard()
 const failed = new Map<string, number>()

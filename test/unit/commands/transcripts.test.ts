@@ -1,5 +1,5 @@
 /** Every command, from its arguments to its output, its exit code and its writes. test/README.md says how to update the transcripts. */
-import { statSync } from 'node:fs'
+import { statSync, utimesSync } from 'node:fs'
 import { join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
 import { parseCidr } from '@clarion/inet'
@@ -306,6 +306,9 @@ describe('diagnose', () => {
 })
 
 describe('backup and restore:', () => {
+  const LAST_NIGHT = new Date('2027-01-04T02:00:00Z')
+  const KEPT_BACKUP = 'nightly.yaml.2027-01-04T020000.000Z'
+
   test('a backup on standard output', async () => {
     install([...HEALTHY, ...BGP])
     await transcribe('backup -')
@@ -316,10 +319,11 @@ describe('backup and restore:', () => {
     install(HEALTHY)
     await transcribe('backup ~/nightly.yaml', 'backup ~/nightly.yaml')
     const good = terminal.read('nightly.yaml')
+    utimesSync(join(terminal.folder, 'nightly.yaml'), LAST_NIGHT, LAST_NIGHT)
     install([...PROGRAMS, ...LAN])
     await transcribe('backup ~/nightly.yaml', 'backup ~/nightly.yaml')
-    expect(terminal.read('nightly.yaml.former')).toEqual(good)
-    expect(['nightly.yaml', 'nightly.yaml.former'].map(modeOf)).toEqual([0o600, 0o600])
+    expect(terminal.read(KEPT_BACKUP)).toEqual(good)
+    expect(['nightly.yaml', KEPT_BACKUP].map(modeOf)).toEqual([0o600, 0o600])
   })
 
   test('a rebuilt cluster in which the Service has another IP', async () => {

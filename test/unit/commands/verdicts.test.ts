@@ -1,5 +1,5 @@
 /** The commands believe what the cluster reports, take nothing unread for an excuse, and give no advice that harms. */
-import { statSync, writeFileSync } from 'node:fs'
+import { readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
 import { overwrittenMessage } from '@clarion/core'
@@ -7,7 +7,7 @@ import { parseCidr } from '@clarion/inet'
 import { mergePatch, type PlainObject } from '@clarion/kinds'
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals'
 import { FakeApi } from '../../../packages/diagnosis/src/cluster/testing/fake-api.ts'
-import { announced, claim, endpoints, KUBERNETES, LAN, object, PROGRAMS, readiness, service } from './objects.ts'
+import { announced, claim, endpoints, KUBERNETES, LAN, object, PROGRAMS, program, readiness, service } from './objects.ts'
 
 // The user's machine is imitated, so no packet leaves it. Connections to Services time out.
 const DIAGNOSIS = '../../../packages/diagnosis/src'
@@ -125,10 +125,19 @@ describe('connections time out, and', () => {
       /whether NetworkPolicy office selects them.*\[exit 1\]/s,
     ],
     ['Cilium restricts ingress', cilium({ ingress: [{}] }), undefined, /Cilium or Calico may block.*\[exit 0\]/s],
+    ['Cilium’s policies cannot be listed', cilium({}), /cilium/, /the policies of Cilium could not be listed.*\[exit 1\]/s],
     ['Cilium restricts only egress', cilium({ egress: [{}] }), undefined, /^(?!.*may block).*\[exit 1\]/s],
   ])('%s', async (_, object, forbidden, expected) => {
     install([LAN, served('web', '192.0.2.128'), object], forbidden)
     expect(await terminal.run('doctor')).toMatch(expected)
+  })
+
+  test('a policy that selects only the finished pod of a Job excuses nothing', async () => {
+    const pod = (name: string, phase: string) =>
+      object('Pod', `shop/${name}`, { metadata: { labels: { app: 'web', role: name } }, spec: {}, status: { phase } })
+    const pods = [pod('server', 'Running'), pod('job', 'Succeeded')]
+    install([LAN, served('web', '192.0.2.128'), pods, policy({ matchLabels: { role: 'job' } })])
+    expect(await terminal.run('doctor')).toMatch(/^(?!.*NetworkPolicy).*\[exit 1\]/s)
   })
 })
 
@@ -136,7 +145,8 @@ describe('kube-vip serves an IP outside the pools', () => {
   const IP = '192.0.2.100'
   const spec = { loadBalancerIP: IP }
   const managedFields = [{ manager: 'kube-vip', subresource: 'status', time: '2026-01-01T00:00:00Z' }]
-  const written = service('console', [IP], { spec, metadata: { managedFields } })
+  // The Service is new, because the controller would hold the IP of an established one.
+  const written = service('console', [IP], { spec, metadata: { managedFields, creationTimestamp: new Date().toISOString() } })
   const event = (uid: string) =>
     object('Event', 'shop/fight', {
       reason: 'StatusOverwritten',
@@ -145,10 +155,10 @@ describe('kube-vip serves an IP outside the pools', () => {
     })
 
   test.each([
-    ['the controller has just cleared the status', [service('console', [], { spec }), event('uid-console')]],
-    ['the event has expired', [written]],
-  ])('and %s', async (_, objects) => {
-    install([LAN, objects, endpoints('console')])
+    ['the controller has just cleared the status', service('console', [], { spec })],
+    ['has just written it again', written],
+  ])('and %s', async (_, console) => {
+    install([LAN, console, event('uid-console'), endpoints('console')])
     for (const line of ['doctor --no-connect', 'explain shop/console']) {
       const said = await terminal.run(line)
       expect(said).toMatch(/if kube-vip should serve the Service, recreate/)
@@ -157,10 +167,38 @@ describe('kube-vip serves an IP outside the pools', () => {
     }
   })
 
+  test('without an event, the last writers of its fields are not blamed', async () => {
+    const byHelm = { manager: 'helm', operation: 'Update', time: '2026-01-02T00:00:00Z' }
+    install([LAN, mergePatch(written, { metadata: { managedFields: [...managedFields, byHelm] } }), endpoints('console')])
+    for (const line of ['doctor --no-connect', 'explain shop/console'])
+      expect(await terminal.run(line)).not.toMatch(/helm|kube-vip|recreate/)
+  })
+
   test('the event of a former Service of that name does not count', async () => {
     install([LAN, service('console', [], { spec }), event('former'), endpoints('console')])
     expect(await terminal.run('doctor --no-connect')).toContain('add 192.0.2.100/32 to an IPAddressPool if nothing else uses it')
   })
+})
+
+test('a Service without a selector is not told to check its selector', async () => {
+  install([LAN, service('vm', ['192.0.2.128'], { spec: { selector: null } }), claim('192.0.2.128', 'vm')])
+  for (const line of ['doctor --no-connect', 'explain shop/vm']) {
+    const said = await terminal.run(line)
+    expect(said).toMatch(/it has no selector.*get endpointslices -l kubernetes.io\/service-name=vm/s)
+    expect(said).not.toContain('check the selector')
+  }
+})
+
+test('the check after an upgrade passes although a tenant has mistyped a pool, and fails if a node is lost', async () => {
+  const [, check = ''] = /clarion (doctor .*--wait) /.exec(readFileSync('docs/upgrade.md', 'utf8')) ?? []
+  const line = `${check.replace('ingress-nginx', 'shop')} 0s --no-connect`
+  const typo = service('blog', [], { metadata: { namespace: 'tenant', annotations: { 'metallb.io/address-pool': 'lna' } } })
+  const cluster = [LAN, served('web', '192.0.2.128'), object('Namespace', 'tenant', {}), typo]
+  install(cluster)
+  expect(await terminal.run('doctor --no-connect')).toMatch(/tenant\/blog.*\[exit 1\]/s)
+  expect(await terminal.run(line)).toContain('[exit 0]')
+  install([...cluster, program('edge/speaker-n3', 3), unreadyNode('n3')])
+  expect(await terminal.run(line)).toMatch(/n3: lost.*\[exit 1\]/s)
 })
 
 test('diagnose keeps Clarion’s own reports, and closes an existing archive to others', async () => {

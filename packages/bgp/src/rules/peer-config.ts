@@ -1,6 +1,6 @@
 import { type Family, familyOf, type Ip } from '@clarion/inet'
 import { FAMILIES } from '../wire/fields.ts'
-import { DEFAULT_HOLD_MS, DEFAULT_RESTART_SECONDS } from './timing.ts'
+import { DEFAULT_HOLD_MS, DEFAULT_RESTART_SECONDS, PATIENT_HOLD_MS } from './timing.ts'
 
 export interface PeerConfig {
   readonly myASN: number
@@ -29,6 +29,18 @@ export const ownAs = (config: PeerConfig): number => config.localASN ?? config.m
 
 export const holdSeconds = ({ timers }: PeerConfig): number =>
   Math.min(0xffff, Math.floor((timers.hold ?? DEFAULT_HOLD_MS) / 1_000))
+
+/** Returns for how long the router may be silent, given the hold time of its own OPEN. With 0 there is no limit. */
+export function allowedSilenceMs(config: PeerConfig, theirHoldSeconds: number): number {
+  const oursMs = config.timers.hold === undefined ? PATIENT_HOLD_MS : 1_000 * holdSeconds(config)
+  return Math.min(oursMs, 1_000 * theirHoldSeconds)
+}
+
+/** Returns the settings for a router that has refused our hold time. A time that the operator has chosen stays. */
+export const withPatientHold = (config: PeerConfig): PeerConfig => ({
+  ...config,
+  timers: { ...config.timers, hold: config.timers.hold ?? PATIENT_HOLD_MS },
+})
 
 /** Returns the restart time to offer in the OPEN, or 0 without graceful restart. */
 export const restartSeconds = (config: PeerConfig): number =>

@@ -15,7 +15,7 @@ test('the sets join neighbouring pools, and leave out excluded addresses and tho
     '---\n{apiVersion: v1, kind: Node, metadata: {name: n1}, status: {addresses: [{type: InternalIP, address: 192.0.2.8}]}}\n',
   ]
   const table = renderNftables(surveyPools(await testCluster(manifests.join(''))).plan, [])
-  expect(table.match(/\S+(?=,$)/gm)).toEqual(['192.0.2.0/29', '192.0.2.9-192.0.2.191', '192.0.2.200', '2001:db8::/64'])
+  expect(table.match(/\S+(?=,$)/gm)).toEqual(['192.0.2.2-192.0.2.7', '192.0.2.9-192.0.2.191', '192.0.2.200', '2001:db8::/64'])
 })
 
 test.each(['', 'eth*', 'eth0" }', 'eth0\n', '$lan', 'sixteen-letters-'])('%j is no name of an interface', (name) => {

@@ -36,7 +36,7 @@ tiny   ipv4     1        1      0           0         0          0        ######
   test('wide: a team’s pool with its range as it was typed, and full although half of it is only reserved', async () => {
     const gold = poolYaml('gold', '192.0.2.129-192.0.2.132', ', serviceAllocation: {namespaces: [shop, finance]}')
     const printers = reservationYaml('printers', 'mode: Exclude, addresses: [192.0.2.131-192.0.2.140]')
-    const found = await reports(gold + printers + SERVICES, 'gold')
+    const found = await reports(gold + poolYaml('tiny', '198.51.100.1/32') + printers + SERVICES, 'gold')
     expect(renderPools(found, true, 'metallb-system', PLAIN)).toBe(`\
 POOL   FAMILY   SIZE   USED   RELEASING   RESTING   RESERVED   FREE   FULL              AUTO   FOR             ADDRESSES
 gold   ipv4     4      2      0           0         2          0      #####===== 100%   yes    shop, finance   192.0.2.129-192.0.2.132

@@ -49,7 +49,7 @@ test('no address is taken away while an object is unreadable; it is when the obj
   expect(cluster.asked).toEqual([])
   cluster.setFaults([])
   await cooldown()
-  expect(cluster.asked).toEqual(['mark-releasing 192.0.2.1', 'delete-claim 192.0.2.1'])
+  expect(cluster.asked).toEqual(['mark-releasing 192.0.2.1', 'rest-claim 192.0.2.1'])
 })
 
 test('addresses are given even while an object is unreadable', async () => {
@@ -245,12 +245,12 @@ describe('an address that the cluster itself uses is assigned last', () => {
   }
   const claimed = ({ cluster }: Stage) => cluster.asked.filter((line) => line.startsWith('claim'))
 
-  test('of a node that joins', async () => {
-    const on = stage(['192.0.2.0/31'], () => {})
-    on.cluster.facts.nodes.set('n1', { ...NODE, networks: cidrs('192.0.2.0/32') })
+  test('of a node that joins, and its own only on request', async () => {
+    const on = stage(['192.0.2.1/32', '192.0.2.8/31'], () => {})
+    on.cluster.facts.nodes.set('n1', { ...NODE, networks: cidrs('192.0.2.8/32') })
     on.cluster.tell({ kind: 'node', name: 'n1' })
     await put(on, ...others)
-    expect(claimed(on)).toEqual(['claim-address 192.0.2.1', 'claim-address 192.0.2.0'])
+    expect(claimed(on)).toEqual(['claim-address 192.0.2.9', 'claim-address 192.0.2.1'])
     expect(on.configs.at(-1)?.warnings.map(({ fault }) => fault)).toContain('AddressOfNode')
   })
 

@@ -42,6 +42,8 @@ async function stage() {
   const note = (msg: string, fields?: Readonly<Record<string, unknown>>) => void lines.push(`${msg}: ${fields?.error}`)
   const log = { ...createLog('controller', 'error', () => 0), debug() {}, info() {}, warn: note, error: note }
   const report = createReport({
+    cluster,
+    namespace: 'metallb-system',
     log,
     lasting: log,
     metrics,

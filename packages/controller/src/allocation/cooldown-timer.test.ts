@@ -45,7 +45,7 @@ beforeEach(() => {
     clock,
     refusals: new Refusals({ clock, random: () => 0, log() {} }),
     wallNow,
-    mayAssign: () => leads,
+    leads: () => leads,
     isHeld: () => isHeld,
     perform: async ({ address }: EndCooldown) => {
       ended.push(address)
@@ -78,6 +78,7 @@ describe('a resting address', () => {
     expect(ended).toEqual(['192.0.2.1'])
   })
   test('with a rest that is longer than the longest timer is waited for in several steps', async () => {
+    pools({ cooldown: { ms: 2 ** 32, strict: false } })
     rests('192.0.2.1', until(2 ** 31 + 5_000))
     await clock.pass(2 ** 31)
     expect(ended).toEqual([])

@@ -20,7 +20,7 @@ test('a namespace that loses the label of its pool keeps its addresses until tha
     c.facts.config = { ...c.facts.config, pools: [{ ...pool, spec: { ...pool.spec, serviceAllocation } }] }
     c.facts.namespaces.set('shop', labelled)
     for (const [i, name] of names.entries()) {
-      const view = service(name, { ips: [ip(`192.0.2.${i}`)], allocatedFromPool: 'p0' })
+      const view = service(name, { ips: [ip(`192.0.2.${i}`)], allocatedFromPool: 'p0', created: -86_400_000 })
       c.facts.services.set(view.key, view)
       c.facts.claims.set(ip(`192.0.2.${i}`), claim(`192.0.2.${i}`, view))
     }

@@ -2,23 +2,23 @@
  * Runs the release guard on the clock. A loss is an IP that an edit would take from a Service. The guard counts the losses again when a
  * release delay ends or a Service changes, and each change of the release hold is reported.
  *
- * A few losses are *delayed*, in case the next edit gives the IPs back. Many, or the loss of all pools, cause a *release hold*, which lasts
- * until the edit is undone, the Services are gone, or an operator confirms the hold's token.
+ * The losses of young Services are *delayed*, in case the next edit gives the IPs back. That of an established Service, or of all pools,
+ * causes a *release hold*, which lasts until the edit is undone, the Services are gone, or an operator confirms the hold's token.
  */
 
 import type { ClusterFacts } from '@clarion/cluster'
 import { type AddressIndex, ReleaseGuard, type ReleaseHold, type ServiceKey } from '@clarion/core'
 import type { Clock } from '@clarion/program'
-import type { ConfigInForce } from '../configuration/in-force.ts'
 
 export interface GuardReport {
   /** Is called when a release hold begins or changes, and with undefined when it ends. */
   releaseHoldChanged(now: ReleaseHold | undefined): void
+  /** Is called with the number of Services that wait out the release delay, whenever they change. */
+  delayedChanged(count: number): void
 }
 
 export interface LossWatchOptions {
   readonly facts: Pick<ClusterFacts, 'services' | 'nodes' | 'confirmedRelease'>
-  readonly config: Pick<ConfigInForce, 'noteHeldRelease'>
   readonly index: AddressIndex
   readonly lbClass: string | undefined
   readonly clock: Clock
@@ -43,7 +43,7 @@ export interface LossWatch {
 }
 
 export function watchLosses(options: LossWatchOptions): LossWatch {
-  const { facts, config, clock, hash, releaseDelayMs: delayMs, report, changed } = options
+  const { facts, clock, hash, releaseDelayMs: delayMs, report, changed } = options
   let cancelDelayTimer: (() => void) | undefined
   let cancelRecount: (() => void) | undefined
   const guard: ReleaseGuard = new ReleaseGuard({
@@ -58,9 +58,9 @@ export function watchLosses(options: LossWatchOptions): LossWatch {
       const isOtherReleaseHold =
         releaseHold?.token !== before.releaseHold?.token || releaseHold?.because !== before.releaseHold?.because
       if (isOtherReleaseHold) report.releaseHoldChanged(releaseHold)
-      // A delay pauses the kept copy of the configuration too, because it may turn into a release hold if further pools are deleted.
-      config.noteHeldRelease(releaseHold !== undefined || delayed.size > 0)
-      if (isOtherReleaseHold || [...delayed.keys()].join() !== [...before.delayed.keys()].join()) changed()
+      const areOthersDelayed = [...delayed.keys()].join() !== [...before.delayed.keys()].join()
+      if (areOthersDelayed) report.delayedChanged(delayed.size)
+      if (isOtherReleaseHold || areOthersDelayed) changed()
     },
   })
   return {
@@ -69,9 +69,9 @@ export function watchLosses(options: LossWatchOptions): LossWatch {
       const service = facts.services.get(key)
       const losesClaim = service !== undefined && Boolean(guard.findLoss(service)?.claims.length)
       // During a release hold every Service matters, because it can take or free an address in the reservation of a held Service.
-      // After a confirmation the recount drops the losses that have ended, so that it does not cover a later loss of the same Service.
-      const { releaseHold, confirmedLosses } = guard.state
-      if (!losesClaim && releaseHold === undefined && confirmedLosses.size === 0) return
+      // The recount also drops the delayed and allowed losses that have ended, so that they do not cover a later loss of the same Service.
+      const { releaseHold, delayed, allowed } = guard.state
+      if (!losesClaim && releaseHold === undefined && allowed.size === 0 && !delayed.has(key)) return
       cancelRecount ??= clock.after(GATHER_MS, () => {
         cancelRecount = undefined
         guard.evaluateLosses()

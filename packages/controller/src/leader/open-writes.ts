@@ -1,10 +1,11 @@
 /** Tracks the writes that the API server may still apply. A leader that stops must not release the Lease while there are any. */
-import type { Effect, Outcome } from '@clarion/core'
+import type { Cluster } from '@clarion/cluster'
+import type { Outcome } from '@clarion/core'
 import type { Clock } from '@clarion/program'
 import { NOT_LEADING } from './leader.ts'
 
 export interface OpenWrites {
-  perform(effect: Effect): Promise<Outcome>
+  readonly perform: Cluster['perform']
   /** Waits until no write is in flight. Resolves to false if one has failed without an answer so recently that it may still be applied. */
   settled(): Promise<boolean>
 }
@@ -14,15 +15,15 @@ const mayStillBeDone = (outcome: Outcome): boolean =>
   !outcome.done && outcome.why === 'Unavailable' && outcome.message !== NOT_LEADING
 
 /** Wraps `perform`. `within` returns for how many milliseconds the API server may still apply a write that got no answer. */
-export function countOpenWrites(perform: (effect: Effect) => Promise<Outcome>, within: () => number, clock: Clock): OpenWrites {
+export function countOpenWrites(perform: Cluster['perform'], within: () => number, clock: Clock): OpenWrites {
   let inFlight = 0
   let inDoubtUntil = Number.NEGATIVE_INFINITY
   let onIdle = () => {}
   return {
-    async perform(effect) {
+    async perform(effect, isCurrent) {
       inFlight++
       try {
-        const outcome = await perform(effect)
+        const outcome = await perform(effect, isCurrent)
         if (mayStillBeDone(outcome)) inDoubtUntil = Math.max(inDoubtUntil, clock.now() + within())
         return outcome
       } finally {

@@ -1,5 +1,5 @@
 /** Turns the allocator's decisions and problems into log lines, metrics, events and the controller's ConfigurationState. */
-import { isRefusal } from '@clarion/cluster'
+import { type Cluster, isRefusal } from '@clarion/cluster'
 import {
   BLOCKED_NODE_MESSAGE,
   BLOCKED_NODE_REMEDY,
@@ -19,10 +19,12 @@ import { type Clock, type Log, trackFaults } from '@clarion/program'
 import type { AllocatorReport } from '../allocation/deps.ts'
 import type { FreshLead } from '../leader/fresh-lead.ts'
 import type { ControllerMetrics } from '../metrics.ts'
-import { HoldWarnings } from './hold-warnings.ts'
+import { LossWarnings } from './loss-warnings.ts'
 import { createPoolStatus } from './pool-status.ts'
 
 interface ReportOptions {
+  readonly cluster: Pick<Cluster, 'facts'>
+  readonly namespace: string
   readonly log: Log
   /** The log for lasting problems, which suppresses repeated lines. */
   readonly lasting: Log
@@ -36,6 +38,8 @@ interface ReportOptions {
 export interface Report extends AllocatorReport {
   /** Reports the kinds whose objects are all deleted, but from whose last objects the speakers still announce. */
   kept(now: KeptConfig): void
+  /** Reports that the kept copy is too long to be stored whole, or with undefined that it fits. */
+  keptCopySize(warning: string | undefined): void
   /** Reports the Services whose writes the API server refuses, each with its message. */
   refusedWrites(now: ReadonlyMap<ServiceKey, string>): void
   /** Reports the living nodes whose gossip port the controller cannot reach. */
@@ -45,10 +49,10 @@ export interface Report extends AllocatorReport {
 
 const fieldsOf = ({ message: error, nodes: _, ...place }: ConfigFault) => ({ ...place, error })
 
-export function createReport({ log, lasting, metrics, clock, lead, perform }: ReportOptions): Report {
+export function createReport({ cluster, namespace, log, lasting, metrics, clock, lead, perform }: ReportOptions): Report {
   const leads = () => lead?.leads() !== false
   const poolStatus = createPoolStatus(clock, leads, perform)
-  const holdWarnings = new HoldWarnings(perform)
+  const lossWarnings = new LossWarnings({ clock, namespace, leads, perform, serviceOf: (key) => cluster.facts.services.get(key) })
   // The last reported state of each problem. `publish` writes them all into one object.
   let verdict: { readonly errors: readonly string[]; readonly warnings: readonly string[] } | undefined
   let releaseHold: ReleaseHold | undefined
@@ -56,6 +60,7 @@ export function createReport({ log, lasting, metrics, clock, lead, perform }: Re
   let others: Others | undefined
   /** The message about deleted kinds whose last objects are still in force. */
   let kept: string | undefined
+  let sizeWarning: string | undefined
   let refusedWrites: ReadonlyMap<ServiceKey, string> | undefined
   let blockedNodes: readonly string[] = []
   /** Whether one of them has changed while this controller did not lead. */
@@ -80,7 +85,7 @@ export function createReport({ log, lasting, metrics, clock, lead, perform }: Re
     const gone = kept === undefined ? [] : [`ConfigurationKept: ${kept}`]
     const errors = [...verdict.errors, ...held, ...foreign, ...gone]
     const result = errors.length > 0 ? 'Invalid' : 'Valid'
-    const { warnings } = verdict
+    const warnings = [...(sizeWarning === undefined ? [] : [`KeptCopyTooLong: ${sizeWarning}`]), ...verdict.warnings]
     perform({ do: 'write-configuration-state', name: 'controller', result, errors, warnings, refusedWrites, blockedNodes })
   }
 
@@ -105,8 +110,7 @@ export function createReport({ log, lasting, metrics, clock, lead, perform }: Re
         ...('reservation' in refusal && { reservation: refusal.reservation }), // Only the log names it, because some messages to tenants must not.
         keeps: ips,
       })
-    } else if (decision.decision === 'Cleared') log.info('ip released', { event: 'ipReleased', service, reason: decision.why })
-    else log.debug('not ours', { service, reason: decision.why })
+    } else log.debug('not ours', { service, reason: decision.why })
   }
 
   metrics.leader.set(Number(leads()))
@@ -139,7 +143,6 @@ export function createReport({ log, lasting, metrics, clock, lead, perform }: Re
     releaseHoldChanged(now) {
       const before = releaseHold
       releaseHold = now
-      holdWarnings.noteReleaseHold(now)
       metrics.massReleaseHeld.set(now?.lost.size ?? 0)
       if (now !== undefined) {
         const message = releaseHoldMessage(now)
@@ -156,6 +159,16 @@ export function createReport({ log, lasting, metrics, clock, lead, perform }: Re
         recordEvent('Normal', 'MassReleaseEnded', 'the change was undone, the release was confirmed, or its Services are gone')
       }
       publish()
+    },
+    delayedChanged: (count) => metrics.releasesDelayed.set(count),
+    unreadChanged(scope, failure) {
+      if (failure === undefined) log.info('configuration read again', { event: 'ConfigurationRead', scope })
+      else log.error('configuration not read', { event: 'ConfigurationUnread', scope, error: failure.message })
+    },
+    released: (service, ip) => log.info('ip released', { event: 'ipReleased', service, ip }),
+    moved(service, from, to) {
+      if (to.length > 0) log.info('ip changed', { event: 'ipChanged', service, from, to })
+      else log.info('ip removed', { event: 'ipRemoved', service, from })
     },
     others(now) {
       others = now
@@ -180,6 +193,12 @@ export function createReport({ log, lasting, metrics, clock, lead, perform }: Re
       else log.info('configuration is back', { event: 'configBack' })
       publish()
     },
+    keptCopySize(warning) {
+      if (warning === sizeWarning) return
+      sizeWarning = warning
+      if (warning !== undefined) log.warn('kept configuration too long', { event: 'KeptCopyTooLong', error: warning })
+      publish()
+    },
     refusedWrites(now) {
       refusedWrites = now
       publish()
@@ -194,7 +213,7 @@ export function createReport({ log, lasting, metrics, clock, lead, perform }: Re
     decided(service, decision) {
       metrics.updates.inc()
       logDecision(service, decision)
-      holdWarnings.noteDecision(service, decision)
+      lossWarnings.noteDecision(service, decision)
     },
     writeFailed(effect, why, message) {
       metrics.updateErrors.inc()
@@ -211,6 +230,9 @@ export function createReport({ log, lasting, metrics, clock, lead, perform }: Re
     },
     faults: trackFaults(({ fault, where, message }) => log.error('object refused', { fault, where, error: message })),
     counted: poolStatus.changed,
-    stop: poolStatus.stop,
+    stop() {
+      poolStatus.stop()
+      lossWarnings.stop()
+    },
   }
 }

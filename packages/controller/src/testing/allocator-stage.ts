@@ -5,7 +5,8 @@ import type { Effect, Outcome } from '@clarion/core'
 import { virtualClock } from 'memberlist-ts'
 import { ip } from '../../../inet/src/testing/addresses.ts'
 import { type Allocator, startAllocator } from '../allocation/allocator.ts'
-import { ConfigInForce, type ConfigVerdict } from '../configuration/in-force.ts'
+import { ConfigInForce } from '../configuration/in-force.ts'
+import type { ConfigVerdict } from '../configuration/verdict.ts'
 import { claim, type FakeCluster, fakeCluster, service } from './fake-cluster.ts'
 
 export interface Stage {
@@ -54,6 +55,10 @@ export function stage(
       faults: () => {},
       counted: () => {},
       releaseHoldChanged: () => {},
+      delayedChanged: () => {},
+      released: () => {},
+      unreadChanged: () => {},
+      moved: () => {},
       others: () => {},
       reserving: () => {},
       unreserved: () => {},

@@ -5,7 +5,8 @@ import { callerPort, certificateSecret, listConfig } from '@clarion/kube'
 import { type Clock, followKeyPair, type KeyPair, type Log, tlsOptions } from '@clarion/program'
 import { createMaker, keepCertificates } from '../certificates/keep-certificates.ts'
 import type { Context } from '../cluster.ts'
-import { networksIn } from '../configuration/in-force.ts'
+import { networksIn } from '../configuration/allocating.ts'
+import { sha256 } from '../context.ts'
 import type { Probes } from '../probes.ts'
 import type { Part } from '../program.ts'
 import { createForewarner, isOnlyWarned } from './forewarn.ts'
@@ -81,10 +82,10 @@ export function runWebhooks(context: Context, probes: Probes): Part | undefined 
   return { stop: () => drained }
 }
 
-function readKnown({ cluster: { facts }, lbClass, wallNow }: Context, isSynced: boolean): Known {
+function readKnown({ cluster: { facts }, lbClass, namespace, wallNow }: Context, isSynced: boolean): Known {
   const { config, reservations, namespaces } = facts
   const claims = isSynced ? facts.claims.values() : undefined
-  const allocator = isSynced ? { facts, lbClass, now: wallNow() } : undefined
+  const allocator = isSynced ? { facts, lbClass, namespace, hash: sha256, now: wallNow() } : undefined
   return { config, networks: networksIn(facts), reservations, namespaces, claims, allocator }
 }
 

@@ -6,10 +6,12 @@ import fc from 'fast-check'
 import { ip } from '../../../inet/src/testing/addresses.ts'
 import { Controller } from '../allocate/testing/controller.ts'
 import { Store } from '../allocate/testing/store.ts'
-import { pinned, pool, type ServiceFields, service } from '../allocate/testing/views.ts'
-import type { CooldownRule, PoolView } from '../facts.ts'
+import { claim, pinned, pool, type ServiceFields, service } from '../allocate/testing/views.ts'
+import { DEFAULT_COOLDOWN } from '../config/pools.ts'
+import type { ClaimView, CooldownRule, PoolView } from '../facts.ts'
 import { quota, reservation } from '../reserve/testing/objects.ts'
 import { cooldownsToEnd } from './cooldowns.ts'
+import { rebuildAddressIndex } from './rebuild-index.ts'
 
 const REST: CooldownRule = { ms: 10, strict: false }
 const STRICT: CooldownRule = { ms: 10, strict: true }
@@ -103,10 +105,10 @@ describe('a Service that comes back', () => {
 })
 
 describe('others', () => {
-  test('get it only if no pool that they may use has anything else', () => {
+  test('get it before an address of the next pool', () => {
     const gold = pool('gold', ['198.51.100.8/32'], { cooldown: REST, allocation: pinned({ namespaces: ['shop'] }) })
     const play = new Play([gold, pool('p', ['198.51.100.0/32'])]).put({ name: 'x' }).gone('x').put({ name: 'y' }, { name: 'z' })
-    expect(all(play, 'y', 'z')).toEqual(['198.51.100.0', '198.51.100.8'])
+    expect(all(play, 'y', 'z')).toEqual(['198.51.100.8', '198.51.100.0'])
   })
   test('get an address in cooldown as their second one, rather than none', () => {
     const play = new Play([pool('p', [FOUR, '2001:db8::/128'], { cooldown: REST })])
@@ -150,12 +152,29 @@ describe('others', () => {
   })
 })
 
-test('with too many in one pool, the cooldowns of those released first end early', () => {
-  const play = new Play([pool('p', [FOUR], { cooldown: STRICT }), pool('q', ['198.51.100.8/32'], { cooldown: REST })])
-  play.put({ name: 'x', askPool: 'q' }).gone('x')
-  for (const name of ['a', 'b', 'c']) play.put({ name }).gone(name)
-  const { ended } = cooldownsToEnd(play.controller.index, play.controller.now, false, 1)
-  expect(ended.map(({ cooldown }) => cooldown.for)).toEqual(['shop/a', 'shop/b'])
+test.each([
+  ['the default cooldown', DEFAULT_COOLDOWN, 1_000],
+  ['its own cooldown', { ...DEFAULT_COOLDOWN }, 10_000],
+])('if a family of a pool with %s has too many, those released first end early', (_, cooldown, limit) => {
+  const resting = (address: string, since: number, isRestored?: true): ClaimView => ({
+    ...claim(address, service({ name: 'gone' })),
+    holders: [],
+    phase: 'Resting',
+    cooldown: { for: 'shop/gone', since, until: 10 ** 9, ...(isRestored && { isRestored }) },
+  })
+  const ofCi = Array.from({ length: limit + 2 }, (_, i) => resting(`2001:db8::1:${i.toString(16)}`, 10 + i))
+  const older = [resting('198.51.100.0', 1), resting('2001:db8::1', 1, true)]
+  const index = rebuildAddressIndex({
+    services: new Map(),
+    claims: new Map([...ofCi.toReversed(), ...older].map((one) => [one.address, one])),
+    namespaces: new Map(),
+    config: { pools: [pool('p', [FOUR, '2001:db8::/64'], { cooldown })], l2Advertisements: [], bgp: undefined },
+    lbClass: undefined,
+  })
+  expect(cooldownsToEnd(index, 10 ** 6, false).ended.map(({ claim }) => claim.address)).toEqual([
+    '2001:db8::1:0',
+    '2001:db8::1:1',
+  ])
 })
 
 describe('a reserved address', () => {
@@ -187,12 +206,14 @@ const setting = fc.record({
   acts: fc.array(act, { maxLength: 30 }),
 })
 
+type PlainPool = { readonly ips: readonly string[]; readonly cooldown: CooldownRule | undefined }
+
 /** Two pools of two addresses, as lists that are searched. */
 class Plain {
   readonly held = new Map<string, string>()
   readonly waiting: string[] = []
   rests: { readonly ip: string; readonly for: string; readonly since: number; readonly until: number }[] = []
-  readonly #pools: readonly { readonly ips: readonly string[]; readonly cooldown: CooldownRule | undefined }[]
+  readonly #pools: readonly PlainPool[]
 
   constructor(rules: readonly (CooldownRule | undefined)[]) {
     this.#pools = rules.map((cooldown, i) => ({ ips: [`198.51.100.${4 * i}`, `198.51.100.${4 * i + 1}`], cooldown }))
@@ -224,22 +245,21 @@ class Plain {
 
   #give(name: string, now: number): boolean {
     const own = this.rests.findLast((cooldown) => cooldown.for === name)?.ip
-    const found = own ?? this.#fresh() ?? this.#woken(now)
+    const found =
+      own ?? this.#pools.map((one) => this.#fresh(one) ?? this.#woken(one, now)).find((address) => address !== undefined)
     if (found === undefined) return false
     this.rests = this.rests.filter((cooldown) => cooldown.ip !== found)
     this.held.set(name, found)
     return true
   }
 
-  #fresh(): string | undefined {
+  #fresh({ ips }: PlainPool): string | undefined {
     const taken = new Set([...this.held.values(), ...this.rests.map((cooldown) => cooldown.ip)])
-    return this.#pools.flatMap(({ ips }) => ips).find((address) => !taken.has(address))
+    return ips.find((address) => !taken.has(address))
   }
 
-  #woken(now: number): string | undefined {
-    return this.#pools.flatMap(({ ips, cooldown }) =>
-      this.rests.filter((one) => ips.includes(one.ip) && (cooldown?.strict !== true || one.until <= now)),
-    )[0]?.ip
+  #woken({ ips, cooldown }: PlainPool, now: number): string | undefined {
+    return this.rests.find((one) => ips.includes(one.ip) && (cooldown?.strict !== true || one.until <= now))?.ip
   }
 }
 

@@ -107,7 +107,21 @@ export interface NotOurs {
  * Why a Service has no address, or too few. Logs, conditions, tests and `explain` all use the reason in `why`. The messages are in
  * allocate/messages.ts.
  */
-export type Refusal =
+export type Refusal = Cause & {
+  /** An address that a restore keeps for a missing Service, and whose release would help (allocate/awaited-address.ts). */
+  readonly awaited?: AwaitedAddress
+}
+
+/** An address that a restore keeps for a missing Service. */
+export interface AwaitedAddress {
+  readonly ip: Ip
+  /** The missing Service. */
+  readonly for: ServiceKey
+  /** When the address is released, in milliseconds since the epoch. */
+  readonly until: number
+}
+
+type Cause =
   | { readonly why: 'PoolsUnknown' } // no valid configuration was read yet
   | { readonly why: 'NoPools' }
   | { readonly why: 'NoClusterIPs' }
@@ -151,9 +165,12 @@ export type Refusal =
       readonly reservation: string
     }
   | { readonly why: 'ReservationExhausted'; readonly reservation: string; readonly wanted: IpFamilies }
+  // The reservation that binds the Service has no address in a pool. `pool` is the missing one that its spec.fromPool names.
+  | { readonly why: 'ReservationAwaitsPool'; readonly reservation: string; readonly pool?: string }
   | { readonly why: 'RequestContradicts'; readonly asked: string; readonly reservation: string } // `asked` is outside the reservation
   | QuotaRefusal
-  | { readonly why: 'NetBoxAwaited'; readonly pool: string } // a sync with NetBox must first open addresses of the pool
+  // A sync with NetBox must first open addresses of the pool. `isFirstSync`: the pool is not shared, but has never been synced.
+  | { readonly why: 'NetBoxAwaited'; readonly pool: string; readonly isFirstSync?: true }
   | { readonly why: 'RestoreUnderWay'; readonly until: number; readonly isMoving?: true } // isMoving: because of `clarion restore --move`
   // The present `ips` are not the requested ones (`asked`), or lie outside the requested reservation.
   | { readonly why: 'RequestChanged'; readonly ips: readonly Ip[]; readonly pool: string; readonly asked: readonly Ip[] }
@@ -162,16 +179,25 @@ export type Refusal =
 /** Why the writes for a Service are withheld for now, so that it stays as it is (allocate/release-guard.ts). */
 export type Withheld =
   | { readonly why: 'FactsIncomplete' } // some objects cannot be read
-  | { readonly why: 'PoolJustGone'; readonly because: string } // a small loss of addresses is delayed, whatever its cause
-  // `count` Services would lose their addresses, until an operator confirms the `token`.
-  | {
-      readonly why: 'MassReleaseHeld'
-      readonly cause: HoldCause
-      readonly count: number
-      readonly token: string
-      readonly because: string
-    }
+  | { readonly why: 'ConfigurationUnread' } // the read that precedes each change of an address keeps failing
+  | KeptFromLoss
   | { readonly why: 'OtherAllocatorActive' }
+
+/** Why a Service still has an address that an edit of the configuration takes from it (allocate/evaluate-losses.ts). */
+export type KeptFromLoss = {
+  /** The cause of the loss, worded to follow "because" in a message. */
+  readonly because: string
+  /** Why the request that its owner has made meanwhile cannot be met. */
+  readonly unmet?: Refusal | undefined
+} & (
+  | { readonly why: 'PoolJustGone'; readonly until: number } // the release delay runs until this date
+  // `count` Services would lose their addresses, until an operator confirms the `token`.
+  | { readonly why: 'MassReleaseHeld'; readonly cause: HoldCause; readonly count: number; readonly token: string }
+)
+
+export function isKeptFromLoss(refusal: Refusal): refusal is KeptFromLoss {
+  return refusal.why === 'PoolJustGone' || refusal.why === 'MassReleaseHeld'
+}
 
 /**
  * Why a release is held. With `NoPools` all pools were deleted. With `NoPoolYet` there is no pool either, but the addresses have no

@@ -7,12 +7,7 @@
  */
 import type { ClaimView, Cooldown, Holder, Move, ServiceKey, ServiceView } from '../facts.ts'
 
-/**
- * For this long after its restore, a claim keeps its missing holders, so other Services can only share the address. The exception is a
- * Service that already uses the address and clashes with them. A claim with a sharing key keeps its holders longer (`claimWaitsUntil`).
- */
-export const CLAIM_WAITS_MS = 300_000
-/** For this long after a restore or the order of a move, an address is kept for its former Service, at least by a cooldown. */
+/** For this long after a restore or the order of a move, an address is kept for its former Service. */
 export const RESTORED_COOLDOWN_MS = 86_400_000
 
 /**
@@ -41,19 +36,10 @@ export function awaitedAfter(claim: ClaimView, holders: readonly Holder[]): read
 }
 
 /**
- * Returns until when a restored claim keeps its holder `key`, although that Service does not exist: five minutes after the restore, or a
- * day if the claim has a sharing key. It is undefined if the claim does not wait for it, or no longer.
+ * Returns until when a restored claim keeps its holder `key`, although that Service does not exist: a day after the restore. Other Services
+ * can only share the address meanwhile. The result is undefined if the claim does not wait for it, or no longer.
  */
 export function claimWaitsUntil(claim: ClaimView, key: ServiceKey, now: number): number | undefined {
-  const until = restoredCooldownEnd(claim, key, now)
-  return until === undefined || claim.sharing !== undefined ? until : endOfWait(claim.restoredAt, CLAIM_WAITS_MS, now)
-}
-
-/**
- * Returns until when the address is kept for the awaited holder `key`, which is a day after the restore. It is undefined if it is not
- * kept.
- */
-export function restoredCooldownEnd(claim: ClaimView, key: ServiceKey, now: number): number | undefined {
   const isAwaited = awaitedHolders(claim).some(({ service }) => service === key)
   return isAwaited ? endOfWait(claim.restoredAt, RESTORED_COOLDOWN_MS, now) : undefined
 }
@@ -89,5 +75,5 @@ export function awaitsUntil(claim: ClaimView | undefined, { key, uid }: ServiceV
     const isKeptForService = cooldown.isRestored && cooldown.for === key && now < cooldown.until
     return isKeptForService ? cooldown.until : undefined
   }
-  return holders.some((holder) => holder.uid === uid) ? undefined : restoredCooldownEnd(claim, key, now)
+  return holders.some((holder) => holder.uid === uid) ? undefined : claimWaitsUntil(claim, key, now)
 }

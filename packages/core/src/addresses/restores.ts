@@ -36,8 +36,8 @@ export class Restores {
   }
 
   /** Returns the claims from a backup that still await a Service, whether or not their wait has expired. */
-  awaitingClaims(): readonly ClaimView[] {
-    return [...this.#awaiting].flatMap((ip) => this.#claimAt(ip) ?? [])
+  awaitingClaims(): Iterable<ClaimView> {
+    return this.#awaiting.values().flatMap((ip) => [this.#claimAt(ip) ?? []].flat())
   }
 
   /** Returns the claims in cooldown that a restore or a move keeps for this Service. */

@@ -12,6 +12,15 @@ import { CILIUM_IPAM } from './cilium.ts'
 export const firstPoolRemedy = (where: string): string =>
   `if Services must keep the IPs of another load balancer, follow docs/reference/other-load-balancers.md. Otherwise create an IPAddressPool and an advertisement in ${where}. Put no IP of a node into a pool`
 
+/** The annotation, on the namespace of the pools, with which an operator confirms a held release. */
+export const CONFIRM_RELEASE = 'clarion.dev/confirm-release'
+
+export const confirmCommand = (namespace: string, token: string): string =>
+  `kubectl annotate namespace ${namespace} ${CONFIRM_RELEASE}=${token} --overwrite`
+
+/** A hold protects the IP only while the pools lack it. Once they have it again, a refused request counts as it does for any Service. */
+export const UNDO_UNMET_REQUEST = 'undo or correct the request first, or it may cost the IP when the configuration is restored'
+
 /** How to end a release hold so that its Services keep their IPs. */
 export const KEEP_HELD_IPS: Readonly<Record<HoldCause, string>> = {
   NoPoolYet: firstPoolRemedy('Clarion’s namespace'),

@@ -10,6 +10,7 @@ import { type Family, familyOf, type Ip } from '@clarion/inet'
 import type { AddressIndex } from '../addresses/address-index.ts'
 import { assignedTo } from '../addresses/own-addresses.ts'
 import type { ServiceView } from '../facts.ts'
+import type { Pool } from '../pools/pool.ts'
 import type { PoolPosition, Pools } from '../pools/pools.ts'
 import type { ReservationView } from '../reserve/objects.ts'
 import type { Reservation } from '../reserve/reservations.ts'
@@ -24,7 +25,19 @@ export class ChosenAddresses {
     const all = [...objects]
     const uids = new Set(all.map(({ uid }) => uid))
     for (const uid of this.#choices.keys()) if (!uids.has(uid)) this.#choices.delete(uid)
+    this.#dropOvertaken(index, all)
     index.useReservations(all.map((object) => this.#withProposed(object)))
+  }
+
+  /** Drops the chosen addresses that no status shows yet, and that another reservation has listed meanwhile. */
+  #dropOvertaken(index: AddressIndex, objects: readonly ReservationView[]): void {
+    const proposing = objects.filter((object) => this.#withProposed(object).proposed?.length)
+    if (proposing.length === 0) return
+    index.useReservations(objects)
+    for (const { uid, chosen } of proposing) {
+      const mayStay = (ip: Ip) => chosen.includes(ip) || index.constraints.reserved.of(ip) === undefined
+      this.#choices.set(uid, this.#choices.get(uid)?.filter(mayStay) ?? [])
+    }
   }
 
   /** Chooses addresses for the reservations that have too few. If it returns true, call `useReservations` to reserve them in the index. */
@@ -95,7 +108,7 @@ export function chooseAddresses(index: AddressIndex): ReadonlyMap<Reservation, C
 interface Round {
   readonly index: AddressIndex
   readonly pools: Pools
-  /** The chosen addresses that Services already have. */
+  /** The chosen addresses that Services already have, or that are in cooldown. */
   readonly adopted: Set<Ip>
   /** The chosen addresses that were free. They are marked as taken in their pools until the call ends. */
   readonly taken: PoolPosition[]
@@ -110,36 +123,59 @@ function adoptHeld(reservation: Reservation, family: Family, count: number, { in
 }
 
 /**
- * Chooses up to `count` free addresses, and marks them as taken. In a pool that clusters share through NetBox, it chooses none until a sync
+ * Chooses up to `count` free addresses, and marks them as taken. In a pool that follows NetBox, it chooses none until a sync
  * has covered the whole pool.
  */
-function takeFree(poolName: string, family: Family, count: number, { index, pools, taken }: Round): Choice {
+function takeFree(poolName: string, family: Family, count: number, round: Round): Choice {
+  const { index, pools } = round
   const pool = pools.get(poolName)
-  const awaitsNetBox = index.constraints.unseenIn(poolName).length > 0
+  const { constraints } = index
+  const awaitsNetBox = constraints.unseenIn(poolName).length > 0 || constraints.whyNotSynced(poolName) !== undefined
   const chosen: Ip[] = []
   while (chosen.length < count) {
     if (awaitsNetBox) return { chosen, missing: 'NetBoxAwaited' }
     if (pool === undefined) return { chosen, missing: 'PoolUnknown' }
-    const ip = pool.lowestFree(family) ?? pool.lowestUsedByCluster(family)
-    const position = ip && pools.find(ip)
-    if (ip === undefined || position === undefined) return { chosen, missing: 'PoolExhausted' }
-    position.pool.take(position.block, position.offset)
-    taken.push(position)
+    const ip = takeNext(pool, family, round)
+    if (ip === undefined) return { chosen, missing: 'PoolExhausted' }
     chosen.push(ip)
   }
   return { chosen, missing: undefined }
 }
 
+/** Takes a free address, or else the oldest one in cooldown, or else one that is probably taken. Services use the same order. */
+function takeNext(pool: Pool, family: Family, { index, pools, adopted, taken }: Round): Ip | undefined {
+  const free = pool.lowestFree(family)
+  const isOpen = (ip: Ip) =>
+    !adopted.has(ip) && index.constraints.reserved.of(ip) === undefined && !index.inCooldown.get(ip)?.cooldown.isRestored
+  const mayEndCooldown = free === undefined && pool.view.cooldown?.strict !== true
+  const inCooldown = mayEndCooldown ? index.inCooldown.findOldest(pool.name, family, isOpen) : undefined
+  if (inCooldown !== undefined) {
+    adopted.add(inCooldown)
+    return inCooldown
+  }
+  const ip = free ?? pool.lowestUsedByCluster(family)
+  const position = ip && pools.find(ip)
+  if (position === undefined) return undefined
+  position.pool.take(position.block, position.offset)
+  taken.push(position)
+  return ip
+}
+
 /**
- * Returns the unreserved addresses that the reservation's Services already have in its pool. Its Services are those that request it or
- * that it binds. A reservation that is created again from its manifest chooses these addresses, so that no Service moves. O(Services)
+ * Returns the unreserved addresses that the reservation's Services have in its pool, and then those that are in cooldown for them. Its
+ * Services are those that request it or that it binds. A reservation that is created again from its manifest chooses these addresses, so
+ * that no Service moves. O(Services)
  */
 function findHeldFor(reservation: Reservation, index: AddressIndex): readonly Ip[] {
   const { constraints } = index
   const { name, autoBind, fromPool } = reservation
   const usesReservation = (service: ServiceView) =>
     (service.request.reservation === name || autoBind.has(service.key)) && constraints.isFor(reservation, service)
-  const held = [...index.services()].filter(usesReservation).flatMap((service) => assignedTo(index, service))
+  const services = [...index.services()].filter(usesReservation)
+  const held = services.flatMap((service) => assignedTo(index, service)).sort(compareIps)
+  const released = [...autoBind, ...services.map(({ key }) => key)]
+    .flatMap((key) => index.inCooldown.keptFor(key))
+    .filter((ip) => !index.inCooldown.get(ip)?.cooldown.isRestored)
   const isOpen = (ip: Ip) => index.poolAt(ip)?.name === fromPool?.pool && constraints.reserved.of(ip) === undefined
-  return [...new Set(held)].filter(isOpen).sort(compareIps)
+  return [...new Set([...held, ...released])].filter(isOpen)
 }

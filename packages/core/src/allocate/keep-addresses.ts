@@ -20,6 +20,7 @@ import type { ServiceView } from '../facts.ts'
 import type { Pool } from '../pools/pool.ts'
 import { whyNotFor } from '../pools/service-allocation.ts'
 import { reservationHas } from '../reserve/reservations.ts'
+import { isOvertaken, mayBeOutbid } from './unpublished.ts'
 
 /**
  * Returns why the Service could not keep these addresses even if it had their AddressClaims, or undefined if it could. `ignoresHolders`
@@ -42,7 +43,9 @@ export function whyNotKeep(
  */
 export function readRequest(service: ServiceView, index: AddressIndex, now: number): AllocationRequest | Refusal {
   const terms = readTerms(service, index)
-  return isRefusal(terms) ? terms : { ...terms, ...addressesFor(index, service, now), now }
+  if (isRefusal(terms)) return terms
+  const { own, inherited } = addressesFor(index, service, now)
+  return { ...terms, own: own.filter((ip) => !isOvertaken(ip, service, index, now)), inherited, now }
 }
 
 /** The part of a request that says which addresses suit the Service. */
@@ -106,7 +109,9 @@ interface ToKeep {
  * case `ips` is the very array `service.ips`, and callers test that by identity.
  */
 export function addressesToKeep(request: AllocationRequest, index: AddressIndex): ToKeep {
-  const { service, families, own } = request
+  const { service, families } = request
+  // An address that may be outbid is left to the search, which returns it again unless a reservation has a better one.
+  const own = request.own.filter((ip) => !mayBeOutbid(ip, service, index))
   const claimed = familiesOf(families).flatMap((family) => own.find((ip) => familyOf(ip) === family) ?? [])
   let lost: Refusal | undefined
   for (const ips of [service.ips, claimed]) {

@@ -5,7 +5,7 @@ import { effectsFor } from './effects.ts'
 import {
   type AssignedCondition,
   assignedStep,
-  heldEvent,
+  lossWarning,
   messagesFor,
   refusalMessage,
   refusalMessageFor,
@@ -57,7 +57,7 @@ describe('the condition', () => {
       refused({ why: 'MassReleaseHeld', cause: 'OutsidePools', count: 9, token: 'abc', because: 'a cause' }, ips),
       {
         status: 'True',
-        reason: 'Assigned',
+        reason: 'MassReleaseHeld',
         message:
           '192.0.2.1 of pool gold, kept: its release is held until the change is undone or an administrator confirms it (MassReleaseHeld): a cause. Fix: undo the change of pools, reservations or labels',
       },
@@ -67,7 +67,16 @@ describe('the condition', () => {
       refused({ why: 'MassReleaseHeld', cause: 'OutsidePools', count: 9, token: 'abc', because: 'a cause' }),
       'as-it-is',
     ],
-    ['delayed', refused({ why: 'PoolJustGone', because: 'a cause' }, ips), 'as-it-is'],
+    [
+      'delayed',
+      refused({ why: 'PoolJustGone', because: 'a cause', until: 0 }, ips),
+      {
+        status: 'True',
+        reason: 'PoolJustGone',
+        message:
+          '192.0.2.1 of pool gold, kept: it loses its address after the release delay, at 1970-01-01T00:00:00Z, because a cause',
+      },
+    ],
     [
       'while the first configuration is refused',
       refused({ why: 'PoolsUnknown' }),
@@ -171,6 +180,6 @@ test('a refused write is put into the condition once', () => {
 test('the event of a held Service advises a pool, or an IP if its own is from no known pool', () => {
   const refusal = { why: 'MassReleaseHeld', cause: 'OutsidePools', count: 6, token: 't', because: 'of an edit' } as const
   const adviceFor = (more: { from?: string }) =>
-    /metallb\.io\/[\w-]+/.exec(heldEvent(service({ name: 'web', ...more }), refusal).message)?.[0]
+    /metallb\.io\/[\w-]+/.exec(lossWarning(service({ name: 'web', ...more }), refusal, 'lb').message)?.[0]
   expect([adviceFor({ from: 'lan' }), adviceFor({})]).toEqual(['metallb.io/address-pool', 'metallb.io/loadBalancerIPs'])
 })

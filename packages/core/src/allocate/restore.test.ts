@@ -2,7 +2,7 @@ import { describe, expect, test } from '@jest/globals'
 import { ip } from '../../../inet/src/testing/addresses.ts'
 import { cooldownsToEnd } from '../addresses/cooldowns.ts'
 import { rebuildAddressIndex } from '../addresses/rebuild-index.ts'
-import { CLAIM_WAITS_MS, RESTORED_COOLDOWN_MS } from '../addresses/restored-claims.ts'
+import { RESTORED_COOLDOWN_MS } from '../addresses/restored-claims.ts'
 import type { ClaimView, PoolView, ServiceView } from '../facts.ts'
 import { allKeys, plan } from './plan.ts'
 import { nextEndOfWait, SERVICE_WAITS_MS } from './restore.ts'
@@ -80,21 +80,25 @@ describe('a restored claim', () => {
     cooldown: { ...REST, since: AT },
   }
 
-  test('waits for its Service, and then is in cooldown for it until the day is over', () => {
+  test('waits for its Service for a whole day', () => {
     const planned = planAt(AT, [service({ name: 'b' })], claims)
-    expect(planned).toMatchObject({ a: { frees: false, again: AT + CLAIM_WAITS_MS }, b: { gets: '192.0.2.1' } })
-    expect(planAt(AT + CLAIM_WAITS_MS, [], claims).a).toMatchObject({ frees: false, rests: REST, again: undefined })
+    expect(planned).toMatchObject({ a: { frees: false, again: AT + RESTORED_COOLDOWN_MS }, b: { gets: '192.0.2.1' } })
+    expect(planAt(AT + RESTORED_COOLDOWN_MS - 1, [], claims).a).toMatchObject({ frees: false, rests: undefined })
     expect(planAt(AT + RESTORED_COOLDOWN_MS, [], claims).a).toMatchObject({ frees: true })
   })
 
-  test('in cooldown goes to its Service, and to another only if there is no other address', () => {
+  test.each([
+    ['with its holder', restoredClaim('192.0.2.0', 'a')],
+    ['in cooldown', inCooldown],
+  ])('%s goes to its Service, and to no other, even on request or in a full pool', (_, waiting) => {
     const later = AT + 3_600_000
     const [b, c, d, e] = [service({ name: 'b' }), service({ name: 'c' }), service({ name: 'd' }), service({ name: 'e' })]
-    expect(planAt(later, [b, service({ name: 'a', created: later })], [inCooldown])).toMatchObject({
+    expect(planAt(later, [b, service({ name: 'a', created: later })], [waiting])).toMatchObject({
       a: { gets: '192.0.2.0' },
       b: { gets: '192.0.2.1' },
     })
-    expect(planAt(later, [b, c, d, e], [inCooldown]).e.gets).toBe('192.0.2.0')
+    expect(planAt(later, [b, c, d, e], [waiting]).e.gets).toBe('PoolsExhausted')
+    expect(planAt(later, [service({ name: 'b', ask: ['192.0.2.0'] })], [waiting]).b.gets).toMatch(/^Address(Taken|Resting)$/)
   })
 
   test('gets a cooldown in a pool that asks for none', () => {
@@ -111,7 +115,7 @@ describe('a restored claim', () => {
 
   test('gives way at once to a Service that uses the address', () => {
     const user = service({ name: 'user', ips: ['192.0.2.0'] })
-    expect(planAt(AT, [user, service({ name: 'a' })], claims)).toMatchObject({ user: { rests: REST }, a: { gets: '192.0.2.1' } })
+    expect(planAt(AT, [user, service({ name: 'a' })], claims)).toMatchObject({ user: { frees: true }, a: { gets: '192.0.2.1' } })
     expect(planAt(AT, [user], [inCooldown]).user.gets).toBe('192.0.2.0')
   })
 

@@ -3,10 +3,8 @@
  * statuses, so both sides wait. A restored AddressClaim ("claim") waits for the Services that it names, its "awaited holders". A restored
  * Service that cannot have its former addresses waits before it takes others, because those may belong to a Service that comes later.
  *
- * A restored claim awaits its Services for a day, unless something outranks it (addresses/precedence.ts). For five minutes another Service
- * can only share the address, unless it already uses it (`findClash`). For the remainder of the day the address is in cooldown: the claim
- * has no holder, and another Service gets the address at most if it requests it or finds no other. A cooldown names only one Service, so a
- * claim with a sharing key keeps its holders instead.
+ * A restored claim awaits its Services for a day, unless something outranks it (addresses/precedence.ts). Meanwhile another Service can
+ * only share the address, unless it already uses it (`findObstacle`). A Service that it blocks names the claim (awaited-address.ts).
  *
  * The annotation `status.clarion.dev/backup` has a copy of what cannot be computed again. On a Service it holds the name and the
  * addresses, and nothing that would differ after the Service is created again.
@@ -24,55 +22,27 @@
 import type { Ip } from '@clarion/inet'
 import type { AddressIndex } from '../addresses/address-index.ts'
 import type { Decision } from '../addresses/decision.ts'
-import { awaitedHolders, CLAIM_WAITS_MS, claimWaitsUntil, endOfWait } from '../addresses/restored-claims.ts'
-import type { ClaimView, ServiceKey, ServiceView } from '../facts.ts'
+import { awaitedHolders, claimWaitsUntil, endOfWait } from '../addresses/restored-claims.ts'
+import type { ClaimView, Holder, ServiceKey, ServiceView } from '../facts.ts'
 
 /** How long a restored Service that cannot have its former addresses waits before it takes others. */
 export const SERVICE_WAITS_MS = 20_000
 
-/** An awaited holder of a restored claim that blocks another Service: they cannot share the address, or the address fills the quota. */
+/** An awaited holder of a restored claim, which cannot share the address with a Service that already uses it. */
 export interface Obstacle {
   readonly claim: ClaimView
   readonly holder: ServiceKey
-  /** When the holder gives way, in milliseconds since the epoch. Undefined means now. */
-  readonly until: number | undefined
 }
 
-/**
- * Returns the awaited holder, or the restored cooldown, that is behind a refusal or a lost address. plan-service.ts removes it when its time is up.
- */
-export function findObstacle(decision: Decision, index: AddressIndex, now: number): Obstacle | undefined {
-  return findClash(decision, index, now) ?? findInQuota(decision, index)
-}
-
-function findInQuota(decision: Decision, index: AddressIndex): Obstacle | undefined {
-  const awaited = 'refusal' in decision && decision.refusal.why === 'QuotaExceeded' ? decision.refusal.awaited : undefined
-  const claim = awaited && index.claimAt(awaited.ip)
-  return claim && { claim, holder: awaited.for, until: awaited.until }
-}
-
-/**
- * Finds an awaited holder that clashes with the Service on an address. The holder gives way at once if the Service already uses the
- * address. If the Service only requests it, the holder gives way after five minutes, and only if no Service of its name exists.
- */
-function findClash(decision: Decision, index: AddressIndex, now: number): Obstacle | undefined {
+/** Returns the awaited holder for which the Service would lose an address of its status. plan-service.ts removes that holder instead. */
+export function findObstacle(decision: Decision, index: AddressIndex): Obstacle | undefined {
   const lost = 'lost' in decision ? decision.lost : undefined
-  const refusals = [lost, 'refusal' in decision ? decision.refusal : undefined]
-  const clash = refusals.find(
-    (refusal) => refusal?.why === 'SharingDiffers' || refusal?.why === 'PortInUse' || refusal?.why === 'AddressTaken',
-  )
-  const claim = clash && index.claimAt(clash.ip)
-  if (clash === undefined || claim === undefined) return undefined
-  // `lost` concerns an address in the Service's status, and `refusal` one that it requests.
-  const isInUse = clash === lost
-  const holder = awaitedHolders(claim).find(({ service, uid }) => {
-    const present = index.serviceOf(service)
-    return [clash.by].flat().includes(service) && (isInUse ? present?.uid !== uid : present === undefined)
-  })?.service
-  if (holder === undefined) return undefined
-  if (isInUse) return { claim, holder, until: undefined }
-  const waits = claimWaitsUntil(claim, holder, now) !== undefined
-  return waits ? { claim, holder, until: endOfWait(claim.restoredAt, CLAIM_WAITS_MS, now) } : undefined
+  if (lost?.why !== 'SharingDiffers' && lost?.why !== 'PortInUse' && lost?.why !== 'AddressTaken') return undefined
+  const claim = index.claimAt(lost.ip)
+  if (claim === undefined) return undefined
+  const isInWay = ({ service, uid }: Holder) => [lost.by].flat().includes(service) && index.serviceOf(service)?.uid !== uid
+  const holder = awaitedHolders(claim).find(isInWay)
+  return holder && { claim, holder: holder.service }
 }
 
 /**
@@ -102,7 +72,6 @@ export function findFormerIps(service: ServiceView, index: AddressIndex, now: nu
  */
 export function nextEndOfWait(key: ServiceKey, decision: Decision, index: AddressIndex, now: number): number | undefined {
   if (decision.decision === 'Refused' && decision.refusal.why === 'RestoreUnderWay') return decision.refusal.until
-  const ofClaims = index.claimsOf(key).map((claim) => claimWaitsUntil(claim, key, now))
-  const ends = [...ofClaims, findObstacle(decision, index, now)?.until].filter((end) => end !== undefined)
+  const ends = index.claimsOf(key).flatMap((claim) => claimWaitsUntil(claim, key, now) ?? [])
   return ends.length === 0 ? undefined : Math.min(...ends)
 }

@@ -3,10 +3,11 @@ import fc from 'fast-check'
 import { ip } from '../../../inet/src/testing/addresses.ts'
 import { type Announcement, announce, interfacesOn, listWanted } from './announce.ts'
 import type { AnnounceFacts } from './facts.ts'
+import { tableEntry } from './table-entry.ts'
 import { advertisement, cidr, endpoints, node, pool, rank, sampleFacts, selector, service } from './testing/sample-facts.ts'
 
 const KEY = 'web/shop'
-const EXCLUDED = new Map([['node.kubernetes.io/exclude-from-external-load-balancers', 'false']])
+const labelled = (value: string) => ({ labels: new Map([['node.kubernetes.io/exclude-from-external-load-balancers', value]]) })
 const rack = (name: string) => ({ labels: new Map([['rack', name]]) })
 
 function announced(facts: AnnounceFacts): Announcement {
@@ -23,6 +24,28 @@ test('the sample is announced, by the order of its address', () => {
     candidates: ['a', 'b', 'c'].sort((x, y) => (rank(x, ip('192.0.2.40')) < rank(y, ip('192.0.2.40')) ? -1 : 1)),
     outOfTheRunning: [],
   })
+})
+
+test.each(['false', 'False', '0'])('a node whose exclude label is %s keeps its rank, but comes last beside MetalLB', (value) => {
+  const { candidates } = announced(sampleFacts())
+  const [first = '', second = '', third = ''] = candidates
+  const nodes = [node(first, labelled(value)), node(second), node(third)]
+  const entryOf = (facts: AnnounceFacts) => tableEntry(announced(facts), ip('192.0.2.40'), node('a'))
+  expect(entryOf(sampleFacts({ nodes }))).toMatchObject({ preferred: candidates, candidates: [second, third, first] })
+  expect(entryOf(sampleFacts({ nodes, ignoreExcludeLB: true }))).toEqual(entryOf(sampleFacts()))
+})
+
+test('a node that shuts down is avoided with any traffic policy, unless all do', () => {
+  const shuttingDown = (...names: string[]) => ({
+    nodes: ['a', 'b'].map((name) => node(name, names.includes(name) ? { isShuttingDown: true } : {})),
+  })
+  const local = {
+    services: [service({ onlyLocalEndpoints: true, staysOnTermination: true })],
+    slices: [endpoints(KEY, ['a', 'b'])],
+  }
+  expect(listWanted(announced(sampleFacts(shuttingDown('a'))))).toEqual(['b'])
+  expect(listWanted(announced(sampleFacts({ ...local, ...shuttingDown('b') })))).toEqual(['a'])
+  expect(announced(sampleFacts(shuttingDown('a', 'b'))).terminating).toBeUndefined()
 })
 
 test('a preference counts only on the nodes that its advertisement selects', () => {
@@ -99,8 +122,8 @@ describe('a node cannot announce', () => {
     expect([facts('a').lasting, facts('b').lasting]).toEqual([['b'], ['a']])
     expect([facts().lasting, facts('a', 'b').lasting]).toEqual([undefined, undefined])
   })
-  test('with the exclude label, whatever its value, unless that label is ignored', () => {
-    const nodes = [node('a'), node('b', { labels: EXCLUDED })]
+  test.each(['', 'true', 'no'])('with the exclude label set to %j, unless that label is ignored', (value) => {
+    const nodes = [node('a'), node('b', labelled(value))]
     expect(out(sampleFacts({ nodes }))).toEqual([{ node: 'b', why: 'NodeLabeledExcludeBalancers' }])
     expect(out(sampleFacts({ nodes, ignoreExcludeLB: true }))).toEqual([])
   })

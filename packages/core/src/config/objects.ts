@@ -119,3 +119,11 @@ export interface ConfigObjects {
   /** The BGP kinds whose objects have vanished with their CRD, and stay in force (keep-config.ts). `bgp` then has their last objects. */
   readonly keptBgpKinds?: readonly BgpKind[] | undefined
 }
+
+/** What the controller stores for programs that start later, so that they announce the same as those that kept running. */
+export interface KeptCopy {
+  /** The objects in force. */
+  readonly objects: ConfigObjects
+  /** The earlier configurations, oldest first, by which Services are announced whose IPs have left the pools (announce/former-pools.ts). */
+  readonly earlier?: readonly ConfigObjects[] | undefined
+}

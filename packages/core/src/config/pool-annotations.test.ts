@@ -35,7 +35,11 @@ describe('annotations of a pool', () => {
     }
   }
 
-  test('without any', () => expect(read({})).toEqual({ cooldown: undefined, order: 'lowest', conflict: undefined, words: [] }))
+  const A_DAY = { ms: 86_400_000, strict: false }
+
+  test('a pool that is shared through NetBox has no cool-down by default', () =>
+    expect(read({ 'clarion.dev/netbox-tag': 'prod', 'clarion.dev/netbox-spare': '2' }).cooldown).toBe(undefined))
+  test('without any', () => expect(read({})).toEqual({ cooldown: A_DAY, order: 'lowest', conflict: undefined, words: [] }))
   test('with valid values', () => {
     const of = { cooldown: '1h,strict', order: 'least-recently-used', conflict: 'yield' }
     const annotations = {
@@ -48,6 +52,6 @@ describe('annotations of a pool', () => {
   test('an annotation that cannot be read warns, and the pool serves without it', () => {
     const annotations = { 'clarion.dev/rest-released': 'soon', 'clarion.dev/order': 'newest', 'clarion.dev/conflict': 'fight' }
     const words = ['ConflictInvalid', 'OrderInvalid', 'RestInvalid']
-    expect(read(annotations)).toEqual({ cooldown: undefined, order: 'lowest', conflict: undefined, words })
+    expect(read(annotations)).toEqual({ cooldown: A_DAY, order: 'lowest', conflict: undefined, words })
   })
 })

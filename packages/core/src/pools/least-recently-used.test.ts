@@ -96,7 +96,7 @@ describe('turns', () => {
   test('remember so many, and forget the first', () => {
     const [cidr] = cidrs('198.51.100.0/29')
     if (cidr === undefined) throw new Error('no CIDR')
-    const block = { cidr, place: 0, reserved: [], usedByCluster: [] }
+    const block = { cidr, place: 0, reserved: [], usedByCluster: [], ofNodes: [] }
     const turns = new LeastRecentlyUsed(new FreeAddresses([block]), 2)
     for (const offset of [0, 1, 2]) {
       turns.take(block, offset)

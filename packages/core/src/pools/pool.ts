@@ -7,7 +7,7 @@ import { type Cidr, type Family, familyOf, type Ip, ipFromInt } from '@clarion/i
 import type { WritePoolStatus } from '../effects.ts'
 import type { PoolView } from '../facts.ts'
 import type { Reserved } from '../reserve/reservations.ts'
-import { type Span, spanOfCidr, spanSize, spansMeet } from '../span.ts'
+import { joinSpans, type Span, spanOf, spanOfCidr, spanSize, spansMeet, spansWithin } from '../span.ts'
 import type { InitialMask } from './bit-trie.ts'
 import {
   type Block,
@@ -77,6 +77,7 @@ export class Pool {
 
   /**
    * Returns the lowest unassigned address among those that the cluster itself uses. A search takes them only if no other address is free.
+   * It never returns a node's address that is in the pool by accident, because a Service there would capture the node's own ports.
    */
   lowestUsedByCluster(family: Family): Ip | undefined {
     return ipAt(this.#byFamily[family].ofCluster?.lowest())
@@ -133,10 +134,17 @@ class FamilyState {
   constructor(view: PoolView, family: Family, reserved: Reserved) {
     const cidrs = view.cidrs.filter((cidr) => cidr.family === family).flatMap((cidr) => splitCidr(cidr, reserved, view))
     const initialMask = view.avoidBuggyIps && family === 'ipv4' ? endingIn0Or255 : undefined
+    const nodeSpans = joinSpans(Array.from(view.nodeIps?.keys() ?? [], spanOf))
     this.blocks = cidrs.map((cidr, place) => {
       const spans = [...reserved.within(spanOfCidr(cidr))]
       for (const span of spans) this.reservedUnused += countAddresses(span, view)
-      return { cidr, place, reserved: runsOf(cidr, spans), usedByCluster: runsOf(cidr, usedWithin(cidr, view)) }
+      return {
+        cidr,
+        place,
+        reserved: runsOf(cidr, spans),
+        usedByCluster: runsOf(cidr, usedWithin(cidr, view)),
+        ofNodes: runsOf(cidr, spansWithin(nodeSpans, spanOfCidr(cidr))),
+      }
     })
     this.free = new FreeAddresses(this.blocks, initialMask)
     const isUsed = this.blocks.some(({ usedByCluster }) => usedByCluster.length > 0)
@@ -148,16 +156,18 @@ class FamilyState {
   take(block: Block, offset: number): void {
     this.taken++
     if (isInRuns(block.reserved, offset)) this.reservedUnused--
-    else this.#setOf(block, offset).take(block, offset)
+    else this.#setOf(block, offset)?.take(block, offset)
   }
 
   release(block: Block, offset: number): void {
     this.taken--
     if (isInRuns(block.reserved, offset)) this.reservedUnused++
-    else this.#setOf(block, offset).release(block, offset)
+    else this.#setOf(block, offset)?.release(block, offset)
   }
 
-  #setOf(block: Block, offset: number): FreeAddresses {
+  /** Returns the set in which a search finds the address while it is free. */
+  #setOf(block: Block, offset: number): FreeAddresses | undefined {
+    if (isInRuns(block.ofNodes, offset)) return undefined
     return this.ofCluster !== undefined && isInRuns(block.usedByCluster, offset) ? this.ofCluster : this.free
   }
 }

@@ -120,7 +120,8 @@ function isSameReserved(a: Reserved, b: Reserved): boolean {
 }
 
 function hasSameAddresses(a: PoolView, b: PoolView): boolean {
-  const isUsedAlike = areSameCidrs(a.usedByCluster ?? [], b.usedByCluster ?? [])
+  const nodeIpsOf = ({ nodeIps }: PoolView) => [...(nodeIps?.keys() ?? [])].sort().join()
+  const isUsedAlike = areSameCidrs(a.usedByCluster ?? [], b.usedByCluster ?? []) && nodeIpsOf(a) === nodeIpsOf(b)
   return a.avoidBuggyIps === b.avoidBuggyIps && a.order === b.order && isUsedAlike && areSameCidrs(a.cidrs, b.cidrs)
 }
 

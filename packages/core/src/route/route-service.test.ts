@@ -72,6 +72,18 @@ test.each<[string, Partial<BgpObjects>, SampleFacts, string]>([
     { nodes: [node('a', { unschedulable: true, mayNotForward: true })] },
     `${HOST} lowered twice`,
   ],
+  [
+    'the exclude label with the value false does not withdraw',
+    {},
+    { nodes: [node('a', { labels: new Map([['node.kubernetes.io/exclude-from-external-load-balancers', 'false']]) })] },
+    HOST,
+  ],
+  [
+    'a shutdown lowers policy Local too',
+    {},
+    { ...LOCAL, ...ready(1), nodes: [node('a', { isShuttingDown: true })] },
+    `${HOST} lowered`,
+  ],
   ['a cordon lowers policy Cluster', {}, CORDONED, `${HOST} lowered`],
   ['a cordon leaves policy Local alone', {}, { ...LOCAL, ...CORDONED }, HOST],
   ['terminating endpoints lower policy Local', {}, { ...LOCAL, ...ready(0, 0) }, `${HOST} lowered`],

@@ -63,6 +63,7 @@ function buildGroupKey(trial: Trial | Untried, { place, caveat, ports, message }
     failure.lacksPort,
     failure.comparison?.failing,
     failure.policy?.admitsNobody && failure.policy.name,
+    failure.whyPolicyUnknown,
     whyUnusable(trial, failure),
   ]
   const dnsCodes = new Set(ports.flatMap(({ dnsCode }) => dnsCode ?? []))

@@ -64,11 +64,11 @@ export interface Row<Kind extends string> {
 export const defineChecks = <Kind extends string>(rows: Record<Kind, Row<NoInfer<Kind>>>): Readonly<Record<Kind, Row<Kind>>> =>
   rows
 
-/** Makes a headline that counts the problems, such as "3 Services wait". */
+/** Makes a headline that counts the problems' subjects, such as "3 Services wait". One subject can have several problems. */
 export const counted =
   (singular: string, many: string): Headline =>
-  ({ length }) =>
-    countOf(length, singular, many)
+  (problems) =>
+    countOf(new Set(problems.map((problem) => problem.name ?? problem)).size, singular, many)
 
 export const always: Explains = () => true
 export const sameSubject: Explains = ({ name }) => (name === undefined ? [] : [name])

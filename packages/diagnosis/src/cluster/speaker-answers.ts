@@ -1,17 +1,14 @@
 /**
- * Parses and compares the speakers' reports about themselves. core's announce/speaker-state.ts explains the fields. A speaker may
+ * Parses the speakers' reports about themselves. core's announce/speaker-state.ts explains the fields. A speaker may
  * have another version, so unknown fields are ignored, and a missing one becomes an error message.
  */
 import {
-  type AddressState,
   HEALTH_EFFECTS,
   HEALTH_REASONS,
-  type OwnerState,
   type OwnersLine,
   type ServiceState,
   type Some,
   type SpeakerState,
-  type SpeakerSummary,
   STATE_VERSION,
 } from '@clarion/core'
 import * as z from 'zod'
@@ -39,8 +36,17 @@ const link = z.object({
   refused: z.string().nullable(),
   mac: z.string().optional(),
   isNeeded: z.boolean().optional(),
+  subnets: z.array(z.string()).optional(),
+  misses: z.array(z.string()).optional(),
+  reachesClients: z.boolean().optional(),
 })
-const addressState = z.object({ ...owner, service: z.string(), interfaces: z.array(z.string()) })
+const addressState = z.object({
+  ...owner,
+  service: z.string(),
+  interfaces: z.array(z.string()),
+  subnetInterfaces: z.array(z.string()).optional(),
+})
+const lost = z.array(z.object({ node: z.string(), since: z.iso.datetime() }))
 
 const losses = z.array(z.object({ node: z.string(), count: z.number() })).optional()
 /** A health verdict with values of a later release is dropped, so that the rest of the answer stays readable. */
@@ -57,6 +63,7 @@ const speakerState: z.ZodType<SpeakerState> = z.object({
   members: truncatedList(z.string()).nullable(),
   heartbeatsFrom: truncatedList(z.string()).optional(),
   unheard: truncatedList(z.object({ node: z.string(), interface: z.string() })).optional(),
+  lost: lost.optional(),
   losses,
   health,
   slowInterfaces: z.array(z.object({ interface: z.string(), intervalMs: z.number(), why: z.string() })).optional(),
@@ -85,7 +92,7 @@ const summary = z.object({
   missing: z.array(z.string()),
   links: z.array(link),
   members: z.array(z.string()).nullable(),
-  lost: z.array(z.object({ node: z.string(), since: z.iso.datetime() })),
+  lost,
   losses,
   health,
   movesSince: z.iso.datetime().nullable(),
@@ -98,6 +105,7 @@ const move = z.object({
   at: z.iso.datetime(),
   because: z.string(),
   outageMs: z.number().nullable(),
+  doubt: z.enum(['Unconfirmed', 'Withdrawn']).optional().catch(undefined),
 })
 const ownersLine: z.ZodType<OwnersLine> = z.object({
   apiVersion: header.apiVersion,
@@ -122,56 +130,6 @@ function parseAnswer<T>(schema: z.ZodType<T>, body: unknown): Read<T> {
   const [issue] = result.error.issues
   const field = issue?.path.join('.') || 'the answer'
   return { failure: `its answer does not fit this version of clarion: ${field}: ${issue?.message ?? 'cannot be read'}` }
-}
-
-/** Whether a speaker's report names the node as the IP's owner, or as the owner on one of that speaker's links (`holders`). */
-export const namesOwner = ({ owner, holders = [] }: OwnerState, node: string | null): boolean =>
-  owner === node || holders.some((linkOwner) => linkOwner.node === node)
-
-/**
- * Whether a report comes from outside the IP's subnet, while one of the `answering` nodes is inside. Such a report does not
- * count: nodes in two routed subnets elect an owner on each LAN, but clients send ARP requests only in the IP's subnet.
- */
-export const isFromOtherSubnet = ({ address, inSubnet }: OwnerState, answering: readonly OwnerState[]): boolean =>
-  inSubnet === false && answering.some((other) => other.address === address && other.inSubnet === true)
-
-/** Returns, for each IP, the reports of the speakers that answer for it on the clients' LAN. */
-export function indexAnswering(states: readonly SpeakerState[]): ReadonlyMap<string, readonly AddressState[]> {
-  const answering = states.flatMap(({ node, addresses }) =>
-    addresses.items.filter((addressState) => addressState.owner === node && addressState.interfaces.length > 0),
-  )
-  const byAddress = Map.groupBy(answering, ({ address }) => address)
-  return new Map(
-    Array.from(byAddress, ([address, all]) => [address, all.filter((addressState) => !isFromOtherSubnet(addressState, all))]),
-  )
-}
-
-/** Returns the nodes that answer for one IP without knowing of each other. Owners on different links do know of each other. */
-export function findRivals(reports: readonly AddressState[]): readonly string[] {
-  const isRival = (a: AddressState, b: AddressState) => a !== b && !namesOwner(a, b.owner) && !namesOwner(b, a.owner)
-  return reports
-    .filter((addressState) => reports.some((other) => isRival(addressState, other)))
-    .flatMap(({ owner }) => owner ?? [])
-}
-
-/**
- * Reduces an answer to `/state` to the summary that the stream `/owners` sends. A node whose heartbeats were lost and are not
- * back is dropped from the members, because gossip needs seconds to miss it.
- */
-export function summarizeState({
-  node,
-  version,
-  missing,
-  links,
-  members,
-  heartbeatsFrom,
-  losses,
-  health,
-}: SpeakerState): SpeakerSummary {
-  const isLost = (name: string) => heartbeatsFrom?.more === 0 && losses?.some((loss) => loss.node === name)
-  const isComplete = members?.more === 0 && members.items.length > 0
-  const livingMembers = isComplete ? [...members.items.filter((name) => !isLost(name)), ...(heartbeatsFrom?.items ?? [])] : null
-  return { node, version, missing, health, links: links.items, members: livingMembers, lost: [], movesSince: null }
 }
 
 export interface SpeakerStates {

@@ -25,13 +25,13 @@ const BY_BGP = `---
 /** `ends` has a sign for the node port of the owner, of its successor, and of the third node. */
 async function compare(
   ends: string,
-  { off = '', ignoreExcludeLB = false, unschedulable = false, advertised = advertisementYaml('all'), spec = '' },
+  { flags = {}, ignoreExcludeLB = false, unschedulable = false, advertised = advertisementYaml('all'), spec = '' },
 ): Promise<string> {
   const programs = NODES.map((node) => ({
     node,
     role: 'speaker',
     isClarion: true,
-    flags: new Map([[off, 'false']]),
+    flags: new Map<string, string>(Object.entries(flags)),
     env: new Map(),
   }))
   const web = serviceYaml('web', { ip: '192.0.2.128', spec }) + endpointsYaml('web', ...NODES)
@@ -52,12 +52,14 @@ async function compare(
   return found === undefined ? 'alike' : (found.firstAid?.replaceAll(asked[0] ?? '', 'OWNER') ?? 'no aid')
 }
 
+const MOVES = { 'move-on-cordon': 'true' }
+
 test.each<[string, Parameters<typeof compare>[1], RegExp]>([
-  ['-++', {}, /kubectl cordon OWNER.*connections break.*only pods run on OWNER/],
-  ['-++', { off: 'move-on-cordon' }, /kubectl label node OWNER .*connections break/],
-  ['-++', { off: 'fast-failure-detection' }, /kubectl label/],
-  ['-++', { unschedulable: true }, /kubectl label/],
-  ['-++', { off: 'move-on-cordon', ignoreExcludeLB: true }, /leave OWNER out of the nodeSelectors/],
+  ['-++', { flags: MOVES }, /kubectl cordon OWNER.*connections break.*only pods run on OWNER/],
+  ['-++', {}, /kubectl label node OWNER .*connections break/],
+  ['-++', { flags: { ...MOVES, 'fast-failure-detection': 'false' } }, /kubectl label/],
+  ['-++', { flags: MOVES, unschedulable: true }, /kubectl label/],
+  ['-++', { ignoreExcludeLB: true }, /leave OWNER out of the nodeSelectors/],
   ['--+', {}, /^no aid/],
   ['---', {}, /^alike/],
   ['+-+', {}, /^alike/],

@@ -4,7 +4,7 @@
  */
 import type { ServiceView } from '@clarion/core'
 import { findEntrances } from '../prediction/entrances.ts'
-import { readSwitch, type Site, sendsHeartbeats } from '../prediction/site.ts'
+import { readMovePolicy, type Site } from '../prediction/site.ts'
 import { isAccepted, lacksReply, type NodeComparison, type Share } from './trial.ts'
 
 const MAX_COMPARED_NODES = 3
@@ -35,10 +35,10 @@ export async function compareNodes(
     return { failing, serving, firstAid: undefined }
   const speaker = site.speakers.get(broken)
   // Cordoning is the simplest way to move the IPs, but it needs a speaker that reacts to it, and nodes that are not cordoned yet.
-  const followsCordon = protocol === 'bgp' ? speaker?.isClarion === true && !service.onlyLocalEndpoints : sendsHeartbeats(speaker)
+  const lowersRoutes = speaker?.isClarion === true && !service.onlyLocalEndpoints
+  const followsCordon = protocol === 'bgp' ? lowersRoutes : readMovePolicy(speaker && [speaker]).movesOnCordon
   const isCordoned = [broken, ...successors].some((node) => site.facts.nodes.get(node)?.unschedulable)
-  const cordonHelps = followsCordon && !isCordoned && readSwitch(speaker, 'move-on-cordon', 'CLARION_MOVE_ON_CORDON') !== false
-  return { failing, serving, firstAid: describeFirstAid(broken, cordonHelps, site) }
+  return { failing, serving, firstAid: describeFirstAid(broken, followsCordon && !isCordoned, site) }
 }
 
 function describeFirstAid(node: string, cordonHelps: boolean, { facts }: Site): string {

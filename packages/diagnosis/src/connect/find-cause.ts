@@ -28,8 +28,16 @@ export interface Cause {
 export const findOwnIpInSubnet = (own: Trial['own'], ip: Ip | undefined): Ip | undefined =>
   ip && own.find(({ subnet }) => cidrContains(subnet, ip))?.ip
 
-/** Returns the most likely cause. Known mistakes come first, then a difference between nodes, and last the node port's result. */
+/** Returns the most likely cause. If a policy could explain the failure as well, it says which ones could not be read. */
 export function findCause(trial: Trial, failure: Failure): Cause {
+  const cause = locateFault(trial, failure)
+  const mayBePolicy = cause.place !== 'Way' && !failure.lacksPort
+  if (!mayBePolicy || failure.whyPolicyUnknown === undefined) return cause
+  return { ...cause, because: `${cause.because}, and ${failure.whyPolicyUnknown}` }
+}
+
+/** Known mistakes come first, then a difference between nodes, and last the node port's result. */
+function locateFault(trial: Trial, failure: Failure): Cause {
   const { port, result, comparison } = failure
   const atNodePort = failure.atNodePort?.result
   if (failure.lacksPort && atNodePort !== 'accepted') {
@@ -59,7 +67,6 @@ export function findCause(trial: Trial, failure: Failure): Cause {
     result === 'refused'
       ? { place: 'Pod', because, remedy: adviseOnPods(trial, failure) }
       : { place: 'Node', because, remedy: adviseOnNode(trial, failure) }
-  if (failure.whyPolicyUnknown !== undefined) return { ...cause, because: `${because}, and ${failure.whyPolicyUnknown}` }
   return failure.policy?.admitsNobody ? blamePolicy(failure, cause) : cause
 }
 

@@ -8,15 +8,15 @@
 import type { ServiceKey, ServiceView, SpeakerState } from '@clarion/core'
 import { familyOf, type Ip } from '@clarion/inet'
 import { countOf } from '@clarion/ui'
+import { readApiGroups } from '../cluster/cni-policies.ts'
 import type { ClusterConnection } from '../cluster/connection.ts'
 import { listOwnAddresses } from '../cluster/dial.ts'
 import { findPolicy } from '../cluster/network-policies.ts'
-import { isUnread } from '../cluster/reading.ts'
 import { countPodsByNode } from '../cluster/ready-pods.ts'
 import { endpointsLackPort, openLists, readSpec, type ServiceSpec } from '../cluster/service-objects.ts'
-import { indexAnswering, nameSome } from '../cluster/speaker-answers.ts'
+import { nameSome } from '../cluster/speaker-answers.ts'
+import { nodeWithTraffic, type OwnerReport } from '../ownership/owners.ts'
 import type { Site } from '../prediction/site.ts'
-import type { OwnerReport } from '../reports/owners.ts'
 import { compareNodes } from './compare-nodes.ts'
 import { choosePorts, countDials, type FollowUp, planFollowUp, type TriedPort, tryPorts } from './effort.ts'
 import { chooseRequest, exchange } from './exchange.ts'
@@ -24,7 +24,7 @@ import { joinFamilies } from './families.ts'
 import { countNeededDials, dialRepeatedly } from './shares.ts'
 import { type Depth, type OnProgress, SAMPLE_SIZE, sweepServices } from './sweep.ts'
 import { type Failure, isAccepted, isErratic, isTried, type Share, type Trial, type Untried } from './trial.ts'
-import { findNode, findVantage, type NodeAddress, reachNode } from './vantage.ts'
+import { findNode, findVantage, listNodeIps, type NodeAddress, reachNode } from './vantage.ts'
 
 export const PORTS_UNREAD = 'its ports could not be read from the API server'
 const ONE_CONNECTION = `Beyond a sample of ${SAMPLE_SIZE}, each Service got only one connection.`
@@ -48,8 +48,8 @@ interface Run extends TrialContext, Pick<Trial, 'own' | 'vantage'> {
   readonly facts: ClusterConnection['facts']
   /** Lists objects at the API server. */
   readonly list: ReturnType<typeof openLists>
-  /** The speakers that answer for each IP. */
-  readonly answering: ReturnType<typeof indexAnswering>
+  /** Requests the API groups when a failure first needs them. */
+  readApiGroups(): ReturnType<typeof readApiGroups>
   readonly exchange: typeof exchange
   /** Whether this machine reaches the node. Each node is tried only once. */
   reachNode(node: NodeAddress): Promise<boolean>
@@ -73,13 +73,17 @@ export async function tryServices(
   if (client === undefined) return services.map((service) => ({ service, untried: 'a folder has no proxy' }))
   const own = listOwnAddresses()
   const reachabilityByIp = new Map<string, Promise<boolean>>()
+  let apiGroups: ReturnType<typeof readApiGroups> | undefined
   const run: Run = {
     ...context,
     facts,
     own,
     vantage: findVantage(facts, own, process.env),
     list: openLists(client),
-    answering: indexAnswering(context.states),
+    readApiGroups() {
+      apiGroups ??= readApiGroups(client)
+      return apiGroups
+    },
     exchange: network.exchange,
     reachNode(node) {
       const reaching = reachabilityByIp.get(node.ip) ?? network.reachNode(node)
@@ -131,9 +135,16 @@ async function tryAddress(service: ServiceView, address: Ip, depth: Depth, run: 
     unproven:
       depth === 'one connection' ? [ONE_CONNECTION] : listUnproven(service.key, { ...spec, ports: wanted }, tried, neededDials),
     isRouted,
-    inSubnet: run.answering.get(address)?.[0]?.inSubnet,
+    inSubnet: isInOwnersSubnet(address, run),
     failure,
   }
+}
+
+/** Whether the IP is in a subnet of its owner, if the owner's speaker has said so. */
+function isInOwnersSubnet(address: Ip, { owners, states }: Run): boolean | undefined {
+  const owner = owners.find((candidate) => candidate.address === address)?.node
+  const reports = states.find(({ node }) => node === owner)?.addresses.items
+  return reports?.find((report) => report.address === address)?.inSubnet
 }
 
 interface TrafficPath extends Pick<Trial, 'isRouted'> {
@@ -147,8 +158,7 @@ function findTrafficPath(service: ServiceView, address: Ip, { owners, facts }: R
   const owner = owners.find((candidate) => candidate.address === address && candidate.node !== null)
   const pods = countPodsByNode(facts.endpoints.get(service.key))
   const [anyNode = ''] = [...pods.keys(), ...facts.nodes.keys()]
-  // While a speaker restarts, another answers with its MAC (`standsInFor`), so the traffic still goes to the restarting one's node.
-  const node = findNode(owner?.standsInFor ?? owner?.node ?? anyNode, address, facts)
+  const node = findNode((owner && nodeWithTraffic(owner)) ?? anyNode, address, facts)
   // With externalTrafficPolicy: Local in layer 2, all connections stay on the owner, so more would reach no other node.
   const neededDials = service.onlyLocalEndpoints && owner !== undefined ? 1 : countNeededDials([...pods.values()])
   return { node, isRouted: owner === undefined, neededDials }
@@ -166,7 +176,7 @@ async function examinePort(
   { service, spec, address, node }: Subject,
   failed: TriedPort,
   { nodePort, dialsPerNode, mayCompareNodes }: FollowUp,
-  { facts, list, site, vantage, exchange }: Run,
+  { facts, list, readApiGroups, site, vantage, exchange }: Run,
 ): Promise<Failure> {
   const { port } = failed
   function tryNodePort(at: NodeAddress | undefined): Promise<Share> | undefined {
@@ -175,13 +185,13 @@ async function examinePort(
   }
   const atTrafficNode = tryNodePort(node)
   const tryNode = (name: string) => (name === node?.name ? atTrafficNode : tryNodePort(findNode(name, address, facts)))
-  const [atNodePort, comparison, lacksPort, reading] = await Promise.all([
+  const destination = { selector: spec.selector, port, family: familyOf(address) }
+  const [atNodePort, comparison, lacksPort, policies] = await Promise.all([
     atTrafficNode,
     site && mayCompareNodes && vantage === 'outside' ? compareNodes(site, service, tryNode) : undefined,
     endpointsLackPort(service, port, list),
-    findPolicy(service, { selector: spec.selector, port, family: familyOf(address) }, list),
+    readApiGroups().then((apiGroups) => findPolicy(service, destination, { list, apiGroups, nodeIps: listNodeIps(facts) })),
   ])
-  const policies = reading && isUnread(reading) ? { policy: undefined, whyPolicyUnknown: reading.failure } : { policy: reading }
   return { ...failed, atNodePort, comparison, lacksPort, ...policies, sourceRanges: spec.sourceRanges }
 }
 

@@ -32,7 +32,10 @@ async function askFrom(own: readonly string[], ...others: readonly Host[]) {
     return []
   }
   const arp = await askArp([VIP], [link], { isOwn: () => false, ofNodes: NODES, ofServices: new Set([VIP]) }, ask)
-  return { senders: [...senders], levels: checkArp({ arp, here: undefined, far: [] }, NOT_INSPECTED).map(({ level }) => level) }
+  return {
+    senders: [...senders],
+    levels: checkArp({ arp, here: undefined, far: [] }, { ...NOT_INSPECTED, speakers: { owners: [] } }).map(({ level }) => level),
+  }
 }
 
 test.each([

@@ -3,7 +3,8 @@ import type { ClusterFacts } from '@clarion/cluster'
 import type { ServiceView } from '@clarion/core'
 import { dialNode } from '../cluster/dial.ts'
 import { countPodsByNode } from '../cluster/ready-pods.ts'
-import { type ClusterSurvey, listLost } from './survey.ts'
+import { listLost } from '../ownership/ownership.ts'
+import type { ClusterSurvey } from './survey.ts'
 
 const MAX_DIALLED_NODES = 50
 

@@ -1,11 +1,9 @@
 /** The evidence that the web page keeps up to date: the objects, the controller's decisions, and the speakers' reports. */
 
 import {
-  answers,
   anybodyServes,
-  believedHealth,
+  type Decision,
   findUnmatched,
-  findUnsteadyNodes,
   isLeftToOthers,
   matchesAny,
   type ServiceKey,
@@ -15,22 +13,18 @@ import {
 } from '@clarion/core'
 import { type ClusterConnection, REQUIRED_KINDS } from '../cluster/connection.ts'
 import { type Decided, decideCluster, isHandled } from '../cluster/decide.ts'
-import { indexAnswering, summarizeState } from '../cluster/speaker-answers.ts'
-import { statusesOf } from '../cluster/statuses.ts'
-import { findMissed, isReplaced } from '../cluster/weigh-testimonies.ts'
-import type { NodeReport, SpeakersReport } from '../feed/report.ts'
-import { listDisagreements } from '../feed/report-speakers.ts'
+import type { OwnerReport } from '../ownership/owners.ts'
+import { type Ownership, ownershipOfStates } from '../ownership/ownership.ts'
 import { findUnshared } from '../reports/address-faults.ts'
 import { decisionReason } from '../reports/decision-part.ts'
 import type { Reason } from '../reports/explanation.ts'
-import { type OwnerReport, reportOwners } from '../reports/owners.ts'
-import { listSessions } from '../reports/peers.ts'
+import { listSessions, type PeerSession } from '../reports/peers.ts'
 import { remedyFor } from '../reports/remedies.ts'
 
 export interface ClusterSurvey {
   readonly connection: ClusterConnection
   readonly allocation: Assignments
-  readonly speakers: Pick<SpeakersReport, 'owners' | 'disagreements' | 'nodes' | 'unsteady' | 'sessions' | 'isLive'>
+  readonly speakers: Ownership & { readonly sessions: readonly PeerSession[] }
   readonly services: ServiceGroups
 }
 
@@ -44,6 +38,8 @@ export interface Assignments extends Pick<Decided, 'config' | 'faults' | 'bgpFau
   readonly unmatched: readonly Unmatched[]
   /** Why a Service does not get what it requests, by its key. */
   readonly refusals: ReadonlyMap<string, Reason>
+  /** The Services that wait out the release delay, each with the controller's message about that. */
+  readonly delayed: ReadonlyMap<string, string>
 }
 
 export function listAssignments(connection: ClusterConnection, decided: Decided): Assignments {
@@ -51,9 +47,14 @@ export function listAssignments(connection: ClusterConnection, decided: Decided)
   const { config, faults, bgpFaults, warnings, releaseHold, decisions } = decided
   const unshared = findUnshared(facts, decided)
   const refusals = new Map<string, Reason>()
+  const delayed = new Map<string, string>()
   for (const [key, decision] of decisions) {
-    const reason =
-      'refusal' in decision ? decisionReason(decision, { namespace, nodes: facts.nodes, pools: facts.config.pools }) : null
+    const delay = findDelay(facts.services.get(key), decision)
+    if (delay !== undefined) delayed.set(key, delay)
+    if (delay !== undefined || !('refusal' in decision)) continue
+    // The hold itself is reported once for all its Services, and must not hide the refusal of a request.
+    const refusal = (decision.refusal.why === 'MassReleaseHeld' && decision.refusal.unmet) || decision.refusal
+    const reason = decisionReason({ ...decision, refusal }, { namespace, nodes: facts.nodes, pools: facts.config.pools })
     if (reason === null) continue
     // If the Service should have shared an IP, the obstacle to sharing gives a better fix than the full pool does.
     const [cause] = unshared.get(key) ?? []
@@ -72,7 +73,14 @@ export function listAssignments(connection: ClusterConnection, decided: Decided)
     services,
     unmatched: findUnmatched(decided.index),
     refusals,
+    delayed,
   }
+}
+
+/** Returns the controller's message if it delays the loss of the Service's IP, unless the edit has been undone since it wrote that. */
+function findDelay(service: ServiceView | undefined, decision: Decision): string | undefined {
+  if (service?.assignedCondition?.reason !== 'PoolJustGone' || !('ips' in decision)) return undefined
+  return service.ips.some((ip) => !decision.ips.includes(ip)) ? service.assignedCondition.message : undefined
 }
 
 /**
@@ -87,13 +95,7 @@ export function groupServices(
   owners: readonly OwnerReport[],
 ): ServiceGroups {
   const { facts, unread } = connection
-  // A NotReady node may be dead and have left its ServiceL2Status behind, or it may still answer without its kubelet. So its
-  // status counts until another speaker reports that the Service is unanswered.
-  const isOutdated = ({ from, node, service }: OwnerReport) =>
-    from === 'status' &&
-    facts.nodes.get(node ?? '')?.notReady === true &&
-    statusesOf(service, facts).some((report) => report.node !== node && !answers(report))
-  const unowned = new Set(owners.filter((owner) => owner.from === 'nobody' || isOutdated(owner)).map(({ service }) => service))
+  const unowned = new Set(owners.filter(({ from }) => from === 'nobody').map(({ service }) => service))
   // Routers may get only one IP of a dual-stack Service. It is announced then, and a check names the other IP.
   for (const { from, service } of owners) if (from === 'bgp') unowned.delete(service)
   const isDelegated = hasOtherAnnouncer(connection)
@@ -150,49 +152,9 @@ export function surveyOnce(
   includes: (key: ServiceKey) => boolean,
 ): ClusterSurvey {
   const allocation = listAssignments(connection, decideCluster(connection))
-  const owners = reportOwners(connection, states).filter(({ service }) => includes(service))
-  const speakers = {
-    owners,
-    disagreements: listDisagreements(indexAnswering(states)),
-    nodes: listNodes(connection, states),
-    unsteady: findUnsteadyNodes(states.map(({ losses = [] }) => losses)),
-    sessions: listSessions(connection),
-    isLive: states.length > 0,
-  }
+  const ownership = ownershipOfStates(connection, states)
+  const owners = ownership.owners.filter(({ service }) => includes(service))
+  const speakers = { ...ownership, owners, sessions: listSessions(connection) }
   const servicesInScope = allocation.services.filter(({ key }) => includes(key))
   return { connection, allocation, speakers, services: groupServices(connection, servicesInScope, owners) }
-}
-
-/** Lists the nodes that the other speakers miss, and whose own speaker does not answer us either. */
-export const listLost = (nodes: readonly NodeReport[]): readonly string[] =>
-  nodes.filter(({ lost, version }) => lost !== null && version === null).map(({ name }) => name)
-
-/**
- * Reports on each node with a speaker. A speaker that answers us counts as alive: if the others miss it, the gossip check says
- * so.
- */
-function listNodes({ facts }: ClusterConnection, states: readonly SpeakerState[]): readonly NodeReport[] {
-  const summaries = new Map(states.map((state) => [state.node, summarizeState(state)]))
-  // The pod of a removed Node stays for a minute.
-  const podNodes = Array.from(facts.speakers.values(), ({ node }) => node).filter(
-    (name) => facts.nodes.size === 0 || facts.nodes.has(name),
-  )
-  const names = [...new Set([...podNodes, ...summaries.keys()])].sort()
-  const missed = findMissed(names, [...summaries.values()])
-  // The failed health checks by node. A speaker's direct answer wins over the report that it has written to the cluster.
-  const health = believedHealth(facts, states)
-  return names.map((name) => {
-    const { version = null, links = [], missing = [] } = summaries.get(name) ?? {}
-    const isLost = missed.has(name) && !summaries.has(name) && !isReplaced(name, null, facts)
-    return {
-      name,
-      lost: isLost ? { since: null } : null,
-      standIns: [],
-      heardAt: null,
-      health: health.get(name),
-      version,
-      links,
-      missing,
-    }
-  })
 }

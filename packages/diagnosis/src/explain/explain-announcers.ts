@@ -1,11 +1,12 @@
 /** Builds the parts of `clarion explain` that say who announces a Service. In each, `no` is the reason why nobody does, or null. */
-import { applyHealth, describeHealth, type NodeHealth, type ServiceKey, type ServiceView } from '@clarion/core'
+import type { ServiceKey, ServiceView } from '@clarion/core'
+import type { SpeakerReply } from '../cluster/ask-speakers.ts'
 import type { ClusterConnection } from '../cluster/connection.ts'
 import type { Decided } from '../cluster/decide.ts'
 import { statusesOf } from '../cluster/statuses.ts'
 import type { Evidence } from '../evidence/evidence.ts'
 import { hasOtherAnnouncer } from '../evidence/survey.ts'
-import { believeStatuses, computedPart, reportedPart } from '../reports/announcement-part.ts'
+import { believeOwners, computedPart, reportedPart } from '../reports/announcement-part.ts'
 import { bgpPart } from '../reports/bgp-part.ts'
 import type { AnnouncementPart, CandidatePart, Explanation } from '../reports/explanation.ts'
 import { lacksSpeaker, RUN_SPEAKER } from '../reports/unannounced.ts'
@@ -18,42 +19,53 @@ export interface Announcers {
   readonly eligibleNodes: ReadonlySet<string>
 }
 
-/**
- * Asks the speakers who announces the Service in layer 2. If all are silent, it computes that from the objects, and lets the statuses that
- * the speakers have written overrule the result.
- */
-export async function askLayer2(
+/** Asks the speakers which nodes may announce the Service in layer 2. */
+export const askCandidates = (key: ServiceKey, connection: ClusterConnection): Promise<readonly SpeakerReply[]> =>
+  connection.ask(`/explain?service=${encodeURIComponent(key)}`)
+
+/** Uses the speakers' `replies` to `askCandidates`. If all are silent, it computes the candidates from the objects. */
+function explainLayer2(
   key: ServiceKey,
-  connection: ClusterConnection,
-  decided: Decided,
-  at: string,
-): Promise<AnnouncementPart> {
-  const replies = await connection.ask(`/explain?service=${encodeURIComponent(key)}`)
+  replies: readonly SpeakerReply[],
+  { speakers }: Evidence,
+  { connection, decided, at }: Sources,
+): AnnouncementPart {
   const { facts } = connection
-  const reported = reportedPart(replies, statusesOf(key, facts), at)
-  const part = 'silent' in reported ? believeStatuses(computedPart(key, connection, decided, at), key, facts) : reported
+  const ownership = { nodes: speakers.nodes, owners: speakers.owners.filter(({ service }) => service === key) }
+  const reported = reportedPart(replies, ownership, statusesOf(key, facts), at)
+  const part =
+    'silent' in reported ? believeOwners(computedPart(key, connection, decided, at, ownership), key, ownership, facts) : reported
   const candidates = part.candidates.map((candidate) =>
     candidate.standing === 'NoSpeaker' && lacksSpeaker(candidate.node, facts) ? { ...candidate, remedy: RUN_SPEAKER } : candidate,
   )
   return { ...part, candidates, notes: [...part.notes, ...('silent' in reported ? reported.silent : [])] }
 }
 
-/** Adds BGP and the nodes' health to the result of `askLayer2`. Each refusal is reworded to name the object at fault. */
+interface Sources {
+  readonly connection: ClusterConnection
+  readonly decided: Decided
+  readonly at: string
+}
+
+/** Builds the parts for layer 2 and BGP. Each refusal is reworded to name the object at fault. */
 export async function explainAnnouncers(
   service: ServiceView,
-  asked: AnnouncementPart,
-  health: Evidence['health'],
-  connection: ClusterConnection,
-  decided: Decided,
+  replies: readonly SpeakerReply[],
+  evidence: Evidence,
+  sources: Sources,
 ): Promise<Announcers> {
-  const candidates = asked.candidates.map((candidate) => showHealth(candidate, health.get(candidate.node)))
-  const layer2 = await refineRefusal({ ...asked, candidates }, service, connection, decided.config)
-  const computedBgp = bgpPart(service, connection, decided, health)
+  const { connection, decided } = sources
+  const layer2 = await refineRefusal(explainLayer2(service.key, replies, evidence, sources), service, connection, decided.config)
+  const computedBgp = bgpPart(service, connection, decided, evidence.health)
   const bgp = computedBgp && (await refineRefusal(computedBgp, service, connection, decided.config))
   // The lack of an L2Advertisement is no fault if BGP or another program announces the Service.
   const isSentByBgp = bgp?.no === null
   const needsNoLayer2 = layer2.no?.why === 'NoMatchingAdvertisement' && (isSentByBgp || hasOtherAnnouncer(connection))
-  return { layer2: needsNoLayer2 ? { ...layer2, no: null } : layer2, bgp, eligibleNodes: findEligibleNodes(candidates, bgp) }
+  return {
+    layer2: needsNoLayer2 ? { ...layer2, no: null } : layer2,
+    bgp,
+    eligibleNodes: findEligibleNodes(layer2.candidates, bgp),
+  }
 }
 
 function findEligibleNodes(candidates: readonly CandidatePart[], bgp: Explanation['bgp']): ReadonlySet<string> {
@@ -61,14 +73,4 @@ function findEligibleNodes(candidates: readonly CandidatePart[], bgp: Explanatio
   const rankedCandidates = candidates.filter(({ rank }) => rank !== null)
   const routesWithPeer = bgp?.routes.filter(({ peer }) => peer !== null) ?? []
   return new Set([...rankedCandidates, ...routesWithPeer].map(({ node }) => node))
-}
-
-/**
- * Adds a failed health check to a node's role in the election (`standing`), with the fix if it affects that role or the owner.
- */
-function showHealth(candidate: CandidatePart, health: NodeHealth | undefined): CandidatePart {
-  if (health === undefined) return candidate
-  const standing = applyHealth(candidate.standing, health)
-  const needsFix = standing === 'Owner' || standing !== candidate.standing
-  return needsFix ? { ...candidate, standing, remedy: describeHealth(health).remedy } : candidate
 }

@@ -24,7 +24,7 @@ import { listHealthNotes } from '../reports/owners.ts'
 import { describeFault, evaluateService, listAttempts, withConnection } from '../verdict.ts'
 import { timeText } from '../words/times.ts'
 import { describeService } from './describe-service.ts'
-import { askLayer2, explainAnnouncers } from './explain-announcers.ts'
+import { askCandidates, explainAnnouncers } from './explain-announcers.ts'
 import { whyMissing } from './missing-service.ts'
 import type { Target } from './target.ts'
 
@@ -53,16 +53,17 @@ export async function explainService(
   const claims = listClaims(key, connection)
   const decision = decisionPart(allocation, service, cluster.index, { namespace, nodes: facts.nodes, pools: facts.config.pools })
 
-  const [askedLayer2, evidence] = await Promise.all([
-    askLayer2(key, connection, cluster, at),
+  const [replies, evidence] = await Promise.all([
+    askCandidates(key, connection),
     options.known ?? gatherForService(key, connection, options),
   ])
   const allFindings = runChecks({ ...evidence, focus: { view: service, decided: cluster } })
   const findings = chooseFindings(service, allFindings)
-  const { layer2, bgp, eligibleNodes } = await explainAnnouncers(service, askedLayer2, evidence.health, connection, cluster)
+  const { layer2, bgp, eligibleNodes } = await explainAnnouncers(service, replies, evidence, { connection, decided: cluster, at })
 
   const { blocker, problem } = nameFirstProblems(findings)
-  const isOnlyLate = decision.decision === 'Granted' && blocker === undefined // The IP is free for it, but is not assigned yet.
+  // The IP is free for it, but is not assigned yet.
+  const isOnlyLate = decision.decision === 'Granted' && blocker === undefined && !evidence.allocation.delayed.has(key)
   const parts = {
     ...describeService(service, connection, at, evidence.deadNodes),
     claims,

@@ -3,16 +3,17 @@
  * For example, if node n1 loses power:
  *
  *     followed-speaker.ts     the stream of n1 falls silent; that of n2 says that n1 is lost, and that n2 has taken 192.0.2.40
- *     weigh-testimonies.ts    n1 has not been heard since, so only n2 answers for the address
+ *     ../ownership/           n1 has not been heard since, so only n2 answers for the address
  *     move-log.ts             the addresses that n2 and n3 took from n1 become one move
  */
+import { OWNERS_PING_MS } from '@clarion/core'
 import { type Clock, systemClock } from '@clarion/program'
 import type { ClusterConnection } from '../cluster/connection.ts'
-import { HANDOVER_MS } from '../cluster/weigh-testimonies.ts'
+import { HANDOVER_MS, type Testimony } from '../ownership/testimony.ts'
 import { FollowedSpeaker, type FollowerDeps, MIN_SKEW_MS } from './followed-speaker.ts'
 import { MoveLog } from './move-log.ts'
 import type { SpeakersReport } from './report.ts'
-import { reportSpeakers } from './report-speakers.ts'
+import { reportSpeakers, type Testimonies } from './report-speakers.ts'
 
 const READY_WITHIN_MS = 3_000
 const SYNC_INTERVAL_MS = 500
@@ -20,6 +21,11 @@ const BETWEEN_STARTS_MS = 5
 const MIN_PAUSE_MS = 1_000
 /** The pause grows with the number of speakers, so that retries and polls send the API server at most 25 requests a second. */
 const PAUSE_PER_SPEAKER_MS = 40
+/**
+ * All speakers count as silent if none has sent anything for this long. If they stop together, their streams time out one by one,
+ * and the last of them must not pass for the only one that is left.
+ */
+const ALL_SILENT_AFTER_MS = 2 * OWNERS_PING_MS + 500
 
 export interface FeedOptions {
   /** Called when a speaker reports a change, fails or is removed. The caller must watch the cluster's objects itself. */
@@ -44,12 +50,29 @@ export function followSpeakers(connection: ClusterConnection, options: FeedOptio
   const cancelWait = clock.after(READY_WITHIN_MS, ready.resolve)
   let cancelSync = (): void => {}
   let changedAt = 0
+  /** The testimonies at the last moment at which a speaker was heard. */
+  let lastHeard: readonly Testimony[] = []
+  let lastHeardAt = 0
+
+  const listTestimonies = (): readonly Testimony[] => [...followed.values()].flatMap(({ testimony }) => testimony ?? [])
+  const areAllSilent = (): boolean =>
+    clock.now() - lastHeardAt >= ALL_SILENT_AFTER_MS || !followed.values().some(({ testimony }) => testimony !== undefined)
+  const chooseTestimonies = (): Testimonies => {
+    const areOld = followed.size > 0 && lastHeard.length > 0 && areAllSilent()
+    return { testimonies: areOld ? lastHeard : listTestimonies(), areOld }
+  }
 
   const following: FollowerDeps = {
     clock,
     wallNow,
     pauseMs: () => Math.max(MIN_PAUSE_MS, followed.size * PAUSE_PER_SPEAKER_MS),
     onMove: moves.add,
+    onHeard() {
+      const endsSilence = lastHeard.length > 0 && clock.now() - lastHeardAt >= ALL_SILENT_AFTER_MS
+      lastHeard = listTestimonies()
+      lastHeardAt = clock.now()
+      if (endsSilence) onChange()
+    },
     onChange() {
       changedAt = wallNow()
       if (followed.values().every(({ testimony, failure }) => (testimony ?? failure) !== undefined)) ready.resolve()
@@ -80,7 +103,7 @@ export function followSpeakers(connection: ClusterConnection, options: FeedOptio
 
   return {
     ready: ready.promise,
-    report: () => reportSpeakers(connection, [...followed.values()], moves),
+    report: () => reportSpeakers(connection, [...followed.values()], chooseTestimonies(), moves),
     close() {
       cancelWait()
       cancelSync()

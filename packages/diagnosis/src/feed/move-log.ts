@@ -79,6 +79,7 @@ function describeGroup(addresses: Group): Move {
     from: nodes('from'),
     to: nodes('to'),
     outageMs: outages.length === 0 ? null : Math.max(...outages),
+    isUnconfirmed: addresses.some(({ doubt }) => doubt === 'Unconfirmed'),
     addresses,
   }
 }

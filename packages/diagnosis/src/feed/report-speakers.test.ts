@@ -14,5 +14,7 @@ test.each([
   const log = new MoveLog()
   const at = `2026-01-01T00:${age}.000Z`
   log.add('key', { address: '192.0.2.1', service: `shop/${name}`, from: 'n1', to: 'n2', at, because, outageMs: null })
-  expect(reportSpeakers(await testCluster(serviceYaml('web')), [], log).moves).toHaveLength(moves)
+  expect(reportSpeakers(await testCluster(serviceYaml('web')), [], { testimonies: [], areOld: false }, log).moves).toHaveLength(
+    moves,
+  )
 })

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals'
 import type { InstalledProgram } from '../cluster/installation.ts'
-import { type Site, sendsHeartbeats, stopsControlPlane } from './site.ts'
+import { readMovePolicy, type Site, sendsHeartbeats, stopsControlPlane } from './site.ts'
 
 test.each([
   ['a', 'xyz', '', true],
@@ -34,4 +34,15 @@ test.each([
     env: new Map([['CLARION_FAST_FAILURE_DETECTION', variable]]),
   }
   expect(sendsHeartbeats(speaker as InstalledProgram)).toBe(sends)
+})
+
+test.each([
+  [{}, {}, 'Preferred', false],
+  [{ 'failover-return-after': 'preferred', 'move-on-cordon': 'true' }, {}, 'Preferred', true],
+  [{ 'failover-return-after': '90' }, { CLARION_FAILOVER_RETURN_AFTER: 'never' }, 'ByHash', false],
+  [{}, { CLARION_FAILOVER_RETURN_AFTER: 'never', CLARION_MOVE_ON_CORDON: 'true' }, 'Never', true],
+  [{ 'fast-failure-detection': 'false', 'move-on-cordon': 'true' }, {}, 'ByHash', false],
+])('speakers with the flags %j and the variables %j have the failback %s', (flags, env, failback, movesOnCordon) => {
+  const speaker = { role: 'speaker', isClarion: true, flags: new Map(Object.entries(flags)), env: new Map(Object.entries(env)) }
+  expect(readMovePolicy([{ role: 'controller' }, speaker] as never)).toEqual({ failback, movesOnCordon })
 })

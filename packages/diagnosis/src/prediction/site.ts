@@ -3,7 +3,10 @@ import {
   type AnnounceFacts,
   believedHealth,
   type Configuration,
+  DEFAULT_MOVE_POLICY,
+  GOSSIP_MOVE_POLICY,
   type HealthByNode,
+  type MovePolicy,
   type PodChoice,
   type ServiceKey,
   stoppedSpeakers,
@@ -75,3 +78,14 @@ export function readSwitch(program: InstalledProgram | undefined, flag: string, 
 
 export const sendsHeartbeats = (speaker: InstalledProgram | undefined): boolean =>
   speaker?.isClarion === true && readSwitch(speaker, 'fast-failure-detection', 'CLARION_FAST_FAILURE_DETECTION') !== false
+
+/** Reads when the installed speakers move an address from a node that serves it. Without a speaker, it assumes the defaults. */
+export function readMovePolicy(programs: readonly InstalledProgram[] = []): MovePolicy {
+  const speaker = programs.find(({ role }) => role === 'speaker')
+  if (speaker === undefined) return DEFAULT_MOVE_POLICY
+  if (!sendsHeartbeats(speaker)) return GOSSIP_MOVE_POLICY
+  const movesOnCordon = readSwitch(speaker, 'move-on-cordon', 'CLARION_MOVE_ON_CORDON') === true
+  const returnAfter = speaker.flags.get('failover-return-after') ?? speaker.env.get('CLARION_FAILOVER_RETURN_AFTER')
+  if (!returnAfter || returnAfter === 'preferred') return { failback: 'Preferred', movesOnCordon }
+  return { failback: returnAfter === 'never' ? 'Never' : 'ByHash', movesOnCordon }
+}

@@ -10,7 +10,7 @@ import {
   type Selector,
   whyNetBoxClosed,
 } from '@clarion/core'
-import { ipFromInt } from '@clarion/inet'
+import { ipFromInt, ipToInt, parseIp } from '@clarion/inet'
 import { timeText } from '../words/times.ts'
 import type { Reason } from './explanation.ts'
 import { remedyFor } from './remedies.ts'
@@ -65,16 +65,24 @@ export const rangeText = ({ first, last }: Pick<AddressRow, 'first' | 'last'>): 
   first === last ? first : `${first}-${last}`
 
 /** Returns the details that the row's `state` does not show, such as its reservation. */
-export function describeRow({ state, pool, reservation, for: whom, until, closedByNetBox }: AddressRow): string {
+export function describeRow(row: AddressRow): string {
+  const { state, pool, reservation, for: whom, until, closedByNetBox } = row
   const reserved = `reservation ${reservation}${whom.length > 0 ? ` for ${whom.join(', ')}` : ''}`
   return [
     pool === null && 'no pool has it',
     reservation !== null && (closedByNetBox === undefined ? reserved : `unavailable in NetBox: ${closedByNetBox}`),
-    state === 'cluster' && 'a node, a pod or a Service uses it otherwise',
+    state === 'cluster' && 'a node, a router, a pod or a Service probably uses it',
     until !== null && `until ${until}`,
+    skipsAddresses(row) && 'without the IPs that end in .0 or .255',
   ]
     .filter((part) => part !== false)
     .join(', ')
+}
+
+/** Whether the row spans addresses that the pool's avoidBuggyIPs leaves out. */
+function skipsAddresses({ first, last, count }: AddressRow): boolean {
+  const [low, high] = [parseIp(first), parseIp(last)]
+  return low !== undefined && high !== undefined && ipToInt(high) - ipToInt(low) >= BigInt(count)
 }
 
 const describeSelector = (what: string, { text }: Selector): string => (text === '' ? `all ${what}` : `${what} with ${text}`)

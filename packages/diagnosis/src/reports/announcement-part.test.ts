@@ -3,8 +3,10 @@ import { expect, test } from '@jest/globals'
 import { AT } from '../cluster/testing/test-cluster.ts'
 import { reportedPart } from './announcement-part.ts'
 
+const NO_OWNERS = { owners: [], nodes: [] }
+
 test('a speaker that does not know the Service counts as silent', () => {
-  expect(reportedPart([{ from: 'n1', answer: { status: 404, body: undefined } }], [], AT)).toEqual({
+  expect(reportedPart([{ from: 'n1', answer: { status: 404, body: undefined } }], NO_OWNERS, [], AT)).toEqual({
     silent: ['n1 did not answer: it does not know this Service yet'],
   })
 })
@@ -33,6 +35,6 @@ test.each([
     ...reasons,
   }
   const statuses = ['n1', 'n2'].map((node) => ({ node, interfaces: undefined, unanswered: 'LinksCut: no carrier. Plug it in.' }))
-  const part = reportedPart([{ from: 'n1', answer: { status: 200, body } }], statuses, AT)
+  const part = reportedPart([{ from: 'n1', answer: { status: 200, body } }], NO_OWNERS, statuses, AT)
   expect(part).toMatchObject({ no: why === undefined ? null : { why } })
 })

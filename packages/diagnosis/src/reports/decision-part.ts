@@ -4,6 +4,7 @@ import {
   type ConfigObjects,
   type Decision,
   explainPools,
+  type PoolAnswer,
   type Refusal,
   refusalMessage,
   type ServiceView,
@@ -42,9 +43,19 @@ export function decisionPart(
       pool: answer.pool,
       says: answer.says,
       family: answer.family ?? null,
-      remedy: poolRemedy(answer, Boolean(service.sharingKey)),
+      remedy: mayAdvise(answer, decision, service) ? poolRemedy(answer, Boolean(service.sharingKey)) : '',
     })),
   }
+}
+
+/**
+ * Whether a pool's fix suits the Service. One whose IP is held, or waits out the release delay, keeps it only while it requests nothing
+ * else. And one that requests an IP would be refused if it requested another pool too.
+ */
+function mayAdvise({ says }: PoolAnswer, decision: Decision, { request, assignedCondition }: ServiceView): boolean {
+  const reasons = ['refusal' in decision ? decision.refusal.why : undefined, assignedCondition?.reason]
+  if (reasons.includes('MassReleaseHeld') || reasons.includes('PoolJustGone')) return false
+  return says !== 'NotAutoAssign' || request.ips.length === 0
 }
 
 export function reasonOf(refusal: Refusal, { namespace, pools = [] }: ReasonContext): Reason {
@@ -67,6 +78,10 @@ export function describeRefusal(refusal: Refusal, pools: ConfigObjects['pools'] 
       return `${refusal.ips.join(' and ')} are in different pools`
     case 'SharingDiffers':
       return `the IP is in use by ${nameSome(refusal.by)}, ${refusal.differs ? `whose ${refusal.differs} differs` : 'and the Services have no common sharing key'}`
+    case 'MassReleaseHeld':
+      return refusal.unmet === undefined
+        ? refusalMessage(refusal)
+        : `${refusalMessage(refusal)}, and its request is refused: ${describeRefusal(refusal.unmet, pools)}`
     case 'NetBoxAwaited':
       return `pool ${refusal.pool} is shared with other clusters, and waits for a sync with NetBox`
     case 'NotForNamespace':

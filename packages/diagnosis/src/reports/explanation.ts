@@ -3,8 +3,8 @@
  * names are public. In each part, `no` is the refusal, or null if there is none.
  */
 
-import type { Standing } from '@clarion/core'
 import type { Attempt, Verdict } from '../connect/trial.ts'
+import type { Candidate } from '../ownership/standbys.ts'
 import type { NodeFailure } from '../prediction/outage.ts'
 
 export interface Explanation {
@@ -81,20 +81,14 @@ export interface AnnouncementPart {
   readonly at: string
   readonly no: Reason | null
   readonly advertisements: readonly string[]
+  /** The owner, the standbys in the order in which they would take over, and then the nodes that cannot. */
   readonly candidates: readonly CandidatePart[]
   readonly owners: readonly OwnerPart[]
   /** Remarks for the reader, such as speakers that could not be reached, or that disagree. */
   readonly notes: readonly string[]
 }
 
-export interface CandidatePart {
-  readonly node: string
-  /** The node's place in the election, from 1. It is null if the node is not eligible. */
-  readonly rank: number | null
-  /** Why the node does or does not announce. A speaker of a later version may send other values. */
-  readonly standing: Standing | (string & {})
-  readonly remedy: string
-}
+export type CandidatePart = Candidate
 
 export interface OwnerPart {
   readonly address: string

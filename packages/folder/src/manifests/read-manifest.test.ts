@@ -43,9 +43,10 @@ describe('which objects count', () => {
   test('namespaces with their labels, also those that only a Service names', () => {
     const namespace = 'apiVersion: v1\nkind: Namespace\nmetadata: {name: web, labels: {team: a}}\n'
     const service = 'apiVersion: v1\nkind: Service\nmetadata: {name: a, namespace: lab}\nspec: {}\n'
-    expect([...folded({ 'f.yaml': documents(namespace, service) }).namespaces]).toEqual([
-      ['web', new Map(Object.entries({ team: 'a', 'kubernetes.io/metadata.name': 'web' }))],
-      ['lab', new Map()],
+    const { namespaces } = folded({ 'f.yaml': documents(namespace, service) })
+    expect(Array.from(namespaces, ([name, labels]) => [name, Object.fromEntries(labels)])).toEqual([
+      ['web', { team: 'a', 'kubernetes.io/metadata.name': 'web' }],
+      ['lab', { 'kubernetes.io/metadata.name': 'lab' }],
     ])
   })
 

@@ -5,6 +5,7 @@ import type { AddressCandidates, ElectionOptions, Speaker } from './contest.ts'
 import type { HeartbeatEffect } from './effects.ts'
 import type { Failbacks } from './failbacks.ts'
 import type { ArpBudget } from './lan/arp-budget.ts'
+import type { OwnedLink } from './main-owner.ts'
 import type { StandIns } from './stand-ins.ts'
 
 /** The owner of an address according to MetalLB's gossip election (gossip-rule.ts), and since when it has been the owner. */
@@ -42,7 +43,7 @@ export interface FailoverLink {
   readonly canProbe?: (ip: Ip) => boolean
   /** Whether the link has a gateway that it can probe. */
   readonly hasGateway?: boolean
-  /** False if no client and no pod is known to be behind the link. Such a link may get a longer heartbeat interval. */
+  /** False if the link needs fast heartbeats only once it has a pool or a client (`LinkRules.hasClients`). */
   readonly hasClients?: boolean
   /** How long frames may be lost while a bond notices that its active NIC has failed. */
   readonly gapMs?: number
@@ -55,6 +56,8 @@ export interface Common {
   /** `boot` identifies this run of the process in each heartbeat. `cluster` is a placeholder, which the speaker replaces when it sends. */
   readonly heartbeat: Pick<Heartbeat, 'cluster' | 'boot'>
   readonly options: ElectionOptions
+  /** The links of this node, by their index. */
+  readonly links: ReadonlyMap<number, OwnedLink>
   /** The candidates of every announced address. */
   readonly table: ReadonlyMap<Ip, AddressCandidates>
   /** The addresses that MetalLB's gossip election decides, instead of heartbeats. */

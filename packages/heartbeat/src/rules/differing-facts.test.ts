@@ -13,7 +13,14 @@ function pair() {
   const taken: { readonly node: NodeId; readonly at: number }[] = []
   const speakers = NODES.map((node) => {
     const heartbeat = { cluster: '', boot: node, intervalMs: 100 }
-    const rules = new Failover({ node, electsByHeartbeat: true, heartbeat, returnAfterMs: 90_000, rank: (one) => one })
+    const rules = new Failover({
+      node,
+      electsByHeartbeat: true,
+      heartbeat,
+      returnAfterMs: 90_000,
+      returnsByHash: true,
+      rank: (one) => one,
+    })
     rules.setLinks([{ index: LINK, carrier: true }], undefined, 0)
     rules.setSpeaker({ ready: true })
     rules.setMembers({ isAlive: () => true, sendsHeartbeats: () => true }, 0)

@@ -16,6 +16,10 @@ export class Requested {
     if (this.#addresses.size > MAX_REQUESTED) for (const oldest of this.#addresses.keys().take(1)) this.#addresses.delete(oldest)
   }
 
+  get isEmpty(): boolean {
+    return this.#addresses.size === 0
+  }
+
   has = (address: Ip): boolean => this.#addresses.has(address)
 
   /** Returns the given addresses with the requested ones first, beginning with the most recent request. */

@@ -10,7 +10,7 @@ const STEP_MS = 10
 const manyAddresses = (count: number) => Array.from({ length: count }, (_, i) => `10.0.${i >> 8}.${i & 255}` as Ip)
 const macOf = (node: string, link: number) => `${node}/${link}` as Mac
 
-interface Setting extends Partial<Pick<FailoverOptions, 'returnAfterMs' | 'routeTo'>> {
+interface Setting extends Partial<Pick<FailoverOptions, 'returnAfterMs' | 'returnsByHash' | 'routeTo'>> {
   readonly intervalMs?: number
   readonly links?: readonly number[]
   /** The node's own address. Its kernel answers no probes. */
@@ -101,6 +101,8 @@ test('a second NIC takes the address at once when the first one loses its carrie
   expect(a.holdsOn(VIP)).toEqual([1])
   lan.setLinks('a', [2])
   lan.pass(2 * STEP_MS)
+  expect(a.holdsOn(VIP)).toContain(2)
+  lan.pass(350)
   expect(a.holdsOn(VIP)).toEqual([2])
 })
 
@@ -131,7 +133,7 @@ test('a thousand addresses return to their best candidate at 250 a second', () =
   const lan = new Lan(['a', 'b'], manyAddresses(1_000))
   lan.start('b')
   lan.pass(2_000)
-  lan.start('a', { returnAfterMs: 4_000 })
+  lan.start('a', { returnAfterMs: 4_000, returnsByHash: true })
   lan.pass(12_000)
   const firstAt = lan.takeovers[0]?.at ?? 0
   expect(lan.takeovers).toHaveLength(1_000)

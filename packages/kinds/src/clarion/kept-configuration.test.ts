@@ -1,8 +1,8 @@
-import type { ConfigObjects } from '@clarion/core'
+import type { ConfigObjects, KeptCopy } from '@clarion/core'
 import { expect, test } from '@jest/globals'
 import { bgpObjects, peerObject } from '../../../core/src/config/testing/objects.ts'
 import { textAt } from '../plain.ts'
-import { KEPT_CONFIG_NAME, keptConfigObject, readKeptConfig } from './kept-configuration.ts'
+import { KEPT_CONFIG_NAME, keptConfigObject, readKeptConfig, whyNotKeptWhole } from './kept-configuration.ts'
 
 const CONFIG: ConfigObjects = {
   pools: [
@@ -61,4 +61,26 @@ test('a peer is kept without its password, and is never taken for an unsigned on
   expect(text).not.toContain('hunter2')
   expect(readKeptConfig(text)).toEqual({ objects: withPeer({ passwordNotKept: true }) })
   expect(keep(withPeer({ passwordNotKept: true }))).toBe(text)
+})
+
+const named = (name: string, padding = 0): ConfigObjects => ({
+  ...CONFIG,
+  pools: CONFIG.pools.map((pool) => ({ ...pool, name, labels: new Map([['padding', 'x'.repeat(padding)]]) })),
+})
+const store = ({ objects, earlier }: KeptCopy) => textAt(keptConfigObject(objects, 'x', earlier), 'data', 'objects.json')
+
+test('earlier configurations are read again in their order, and the oldest stands at the top', () => {
+  const copy = { objects: named('third'), earlier: [named('first'), named('second')] }
+  expect([readKeptConfig(store(copy)), whyNotKeptWhole(copy)]).toEqual([copy, undefined])
+  expect(JSON.parse(store(copy) ?? '').pools).toMatchObject([{ metadata: { name: 'first' } }])
+})
+
+test('a copy that is too long loses its later configurations first, and then its BGP objects', () => {
+  const held = { objects: named('second', 500_000), earlier: [named('first', 500_000)] }
+  expect(readKeptConfig(store(held))).toEqual({ objects: held.earlier[0] })
+  expect(whyNotKeptWhole(held)).toContain('lacks the edits since the oldest held release.')
+  const peers = [{ ...peerObject('tor'), labels: new Map([['padding', 'x'.repeat(900_000)]]) }]
+  const routed = { objects: { ...CONFIG, bgp: bgpObjects({ peers }) } }
+  expect(readKeptConfig(store(routed))).toEqual({ objects: CONFIG })
+  expect(whyNotKeptWhole(routed)).toContain('lacks the BGP objects.')
 })

@@ -1,7 +1,7 @@
 /**
  * The annotation in which an AddressClaim records which pool or reservation each holder had requested when this IP met that request, as
- * JSON by the Service's uid. It is not a field of the spec, because an older CRD would prune that. Releases before 0.13 do not update it,
- * so it can name Services that are no longer holders.
+ * JSON by the Service's uid. It is not a field of the spec, because an older CRD would prune that. A stored one
+ * can name Services that are no longer holders.
  *
  *     status.clarion.dev/requests: '{"7d0c…": {"reservation": "team"}}'
  */

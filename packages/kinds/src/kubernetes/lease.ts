@@ -21,7 +21,7 @@ export type LeaseObject = z.output<typeof leaseSchema>
 
 /**
  * The leader puts its name into this annotation when it knows of no standby. The value counts only if it is the current holder,
- * because a controller before 0.6 leaves its predecessor's name there.
+ * so that a name which a former leader has left there means nothing.
  */
 const ALONE_ANNOTATION = 'clarion.dev/alone'
 

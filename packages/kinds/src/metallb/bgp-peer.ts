@@ -31,7 +31,7 @@ export const bgpPeerSchema = z
         sourceAddress: text('Address of this end, to connect from.'),
         peerPort: z.int().min(1).max(16_384).describe('TCP port of the peer.').default(179),
         holdTime: text(
-          'Silence after which the peer counts as gone; 0s or at least 3s. Absent: three times keepaliveTime, or else 90s.',
+          'Silence after which the peer counts as gone; 0s or at least 3s. Absent: three times keepaliveTime, or else 30s.',
         ),
         keepaliveTime: text('Time between keepalives, such as 30s. Absent: a third of the hold time.'),
         connectTime: z

@@ -2,6 +2,7 @@
 import { extname, join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { UDP_PORT } from '../cluster/manifests.ts'
+import { DIST } from '../cluster/programs.ts'
 import { nodeProgram, start } from '../machine/processes.ts'
 import type { Host } from '../network/topology.ts'
 import type { BgpCluster } from './bgp-cluster.ts'
@@ -56,8 +57,14 @@ export async function drainNode(cluster: BgpCluster, node: Host): Promise<Flows>
   return flows
 }
 
-/** Ends a speaker by a rolling update or by SIGKILL, and starts its successor `pauseMs` later. */
-export const restartSpeaker = (cluster: BgpCluster, node: Host, how: 'update' | 'kill', pauseMs = 0): Promise<Flows> =>
+/** Ends a speaker by a rolling update or by SIGKILL, and starts its successor `pauseMs` later. `dist` selects the bundles of another release. */
+export const restartSpeaker = (
+  cluster: BgpCluster,
+  node: Host,
+  how: 'update' | 'kill',
+  pauseMs = 0,
+  dist = DIST,
+): Promise<Flows> =>
   flowsDuring(cluster, async () => {
     if (how === 'update') {
       cluster.write(node.name, nodeObjects(node, { isPodDeleted: true }))
@@ -66,6 +73,6 @@ export const restartSpeaker = (cluster: BgpCluster, node: Host, how: 'update' | 
       cluster.write(node.name, nodeObjects(node))
     } else await cluster.speaker(node).kill()
     await sleep(pauseMs)
-    cluster.startSpeaker(node)
+    cluster.startSpeaker(node, { dist })
     await cluster.watchLog(node).next({ event: 'sessionUp' })
   })

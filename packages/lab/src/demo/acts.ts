@@ -249,7 +249,7 @@ export const theCableIsBack = (
       const returned = ({ ip, mac, at }: Claim) => ip === web && at > pluggedAt && mac === owner.mac
       const frame = await speakers.watch.waitFor(returned, `${owner.name} to answer again`, MAX_FAILBACK_MS)
       say(
-        `${owner.name} answers for ${web} again after ${duration(frame.at - pluggedAt)}. Failback waits ${RETURN_AFTER_SECONDS} s here (by default 90 s).`,
+        `${owner.name} answers for ${web} again after ${duration(frame.at - pluggedAt)}. The demo asks for this failback, after ${RETURN_AFTER_SECONDS} s. By default the IP would stay on ${successor.name}.`,
       )
       const last = machineOf(stage, await settledOwner(speakers.watch, web, frame.at, MAX_FAILBACK_MS))
       const result = await meter.stop()

@@ -8,7 +8,7 @@ import type { MeterResult } from '../instruments/meter-count.ts'
 import type { Claim } from '../judges/history.ts'
 import type { LogLine, Wait } from '../machine/log-lines.ts'
 
-/** The speakers' `--failover-return-after` in seconds. The default of 90 would make the demo wait too long for the failback. */
+/** The speakers' `--failover-return-after` in seconds. By default nothing would fail back, and the demo could show no planned move. */
 export const RETURN_AFTER_SECONDS = 3
 
 /** A machine of the LAN. */

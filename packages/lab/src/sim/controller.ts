@@ -31,7 +31,7 @@ export function startController(options: ControllerOptions): SimController {
   const flags = controllerFlags(VERSION, args, {})
   if ('exit' in flags) throw new Error(flags.text)
   log.info('starting', { op: 'startup', version: VERSION })
-  const host = { cluster, log, lasting: log, metrics, clock, wallNow: clock.now, random }
+  const host = { cluster, namespace: 'metallb-system', log, lasting: log, metrics, clock, wallNow: clock.now, random }
   const controller = startOnHost(flags.values, host, copy)
   return {
     decisions: controller.decisions,

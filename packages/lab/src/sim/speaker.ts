@@ -3,7 +3,7 @@
  * here: neither ever blocks.
  */
 import type { Cluster } from '@clarion/cluster'
-import type { ConfigObjects } from '@clarion/core'
+import type { KeptCopy } from '@clarion/core'
 import { heartbeatPorts } from '@clarion/heartbeat/net'
 import { type Ip, parseIp } from '@clarion/inet'
 import type { MemoryHost } from '@clarion/link/net'
@@ -54,7 +54,7 @@ export interface SpeakerOptions {
    */
   readonly kept?: KeptFacts | undefined
   /** The controller's kept configuration, by which Services in a release hold stay announced. */
-  readonly formerConfig?: ConfigObjects | undefined
+  readonly formerConfig?: KeptCopy | undefined
   /**
    * The metrics to report to. The default is the node's shared registry after a reset, which lacks the series that start at zero.
    */
@@ -63,8 +63,11 @@ export interface SpeakerOptions {
 
 export interface SimSpeaker {
   readonly decisions: Speaker['decisions']
+  readonly adoptFormer: Speaker['adoptFormer']
   /** The state that the speaker serves at `/state` and `/explain`. */
   readonly state: Speaker['state']
+  /** The stream that it serves at `/owners`. */
+  readonly owners: Speaker['owners']
   readonly metrics: SpeakerMetrics['registry']
   /** How many packets the fast worker has dropped, by reason. */
   drops(): ReadonlyMap<string, number>
@@ -123,7 +126,9 @@ export function startSpeaker(options: SpeakerOptions): SimSpeaker {
 
   return {
     decisions: speaker.decisions,
+    adoptFormer: speaker.adoptFormer,
     state: speaker.state,
+    owners: speaker.owners,
     metrics: metrics.registry,
     drops: () => worker.drops(),
     members: () => worker.members(),

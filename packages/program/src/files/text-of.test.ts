@@ -1,5 +1,6 @@
+import { Readable } from 'node:stream'
 import { expect, test } from '@jest/globals'
-import { decodeText } from './text-of.ts'
+import { readStreamText, readText } from './text-of.ts'
 
 const TEXT = 'a: [ä€]\r\n'
 const utf16 = Buffer.from(`\ufeff${TEXT}`, 'utf16le')
@@ -9,6 +10,8 @@ test.each([
   ['UTF-8 with its mark', Buffer.from(`\ufeff${TEXT}`)],
   ['UTF-16, little end first', utf16],
   ['UTF-16, big end first', Buffer.from(utf16).swap16()],
-  ['UTF-16 without a mark, little end first', utf16.subarray(2)],
-  ['UTF-16 without a mark, big end first', Buffer.from(utf16).swap16().subarray(2)],
-])('%s is read', (_, bytes) => expect(decodeText(bytes)).toBe(TEXT))
+])('%s is read, also in pieces', async (_, bytes) =>
+  expect(await readStreamText(Readable.from([bytes.subarray(0, 1), bytes.subarray(1)]))).toBe(TEXT),
+)
+
+test('an endless source is refused at the limit', () => expect(readText('/dev/zero')).rejects.toThrow('larger than 16 MiB'))

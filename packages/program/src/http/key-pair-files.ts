@@ -1,9 +1,9 @@
 /** Reads tls.crt and tls.key from a folder, such as a mounted Secret, and reloads them when they are renewed. */
 import { createPrivateKey, X509Certificate } from 'node:crypto'
-import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Clock } from '../clock.ts'
 import { StartRefused } from '../error-of.ts'
+import { readText } from '../files/text-of.ts'
 
 /** A certificate and its private key, both as PEM. */
 export interface KeyPair {
@@ -26,8 +26,8 @@ const POLL_INTERVAL_MS = 5_000
 /** Reads the pair. Rejects if a file is missing, or if the key does not belong to the certificate. */
 export async function readKeyPair(folder: string): Promise<KeyPair> {
   // The reads are sequential, so that the error always names the same file if both are missing.
-  const cert = await readFile(join(folder, 'tls.crt'), 'utf8')
-  const key = await readFile(join(folder, 'tls.key'), 'utf8')
+  const cert = await readText(join(folder, 'tls.crt'))
+  const key = await readText(join(folder, 'tls.key'))
   try {
     if (!new X509Certificate(cert).checkPrivateKey(createPrivateKey(key)))
       throw new Error('the key belongs to another certificate')

@@ -171,14 +171,14 @@ test.each([
   ['its pool, of several', MOVED],
 ])('started without them (%s): announced as in the kept configuration', async (_, config) => {
   const speaker = stage(config)
-  speaker.main.serve(undefined, WHOLE)
+  speaker.main.serve(undefined, { objects: WHOLE })
   await speaker.clock.advance(1e7)
   expect(speaker.answered()).toEqual(['eth1'])
 })
 
 test('started with a kept configuration, it reports its announcements', () => {
   const speaker = stage(WHOLE)
-  speaker.main.serve(undefined, WHOLE)
+  speaker.main.serve(undefined, { objects: WHOLE })
   const change = { address: VIP, service: KEY, owner: 'n1', before: undefined, because: 'Started', member: undefined } as const
   speaker.main.receive({ type: 'owners', changes: [change] })
   expect(speaker.events).toEqual(['nodeAssigned'])

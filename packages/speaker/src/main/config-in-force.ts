@@ -13,6 +13,7 @@ import {
   type Configuration,
   FormerPools,
   type KeptConfig,
+  type KeptCopy,
   keptMessage,
   NO_BGP,
   type NodeView,
@@ -51,6 +52,8 @@ export interface ConfigInForce {
   withFormerPool(service: ServiceKey): Configuration | undefined
   /** Validates the objects, and puts them in force if they are valid. Returns their errors and warnings, for `report`. */
   take(objects: ConfigObjects): ConfigVerdict
+  /** Takes the configurations of the kept copy as those that came before. A `take` of the present objects must follow. */
+  startFrom(copy: KeptCopy): void
   /** Whether the BGP objects of the last `take` had errors. Those do not make the rest of the configuration invalid. */
   isBgpRefused(): boolean
   /** Whether BGP objects exist and the node's labels have changed since `take`, so that other ones and their faults may apply to it. */
@@ -108,6 +111,9 @@ export function createConfigInForce({ node, facts, bgp, log, metrics, nodeReport
     now: () => config,
     withFormerPool: formerPools.configOf,
     take,
+    startFrom({ objects, earlier = [] }) {
+      for (const former of [...earlier, objects]) take(former)
+    },
     isBgpRefused: () => bgpFaults.length > 0,
     hasOtherLabels(objects) {
       const hasBgp = bgp && Object.values(objects.bgp ?? {}).some((ofKind) => ofKind.length > 0)

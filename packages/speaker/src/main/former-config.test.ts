@@ -1,5 +1,5 @@
 import type { ClusterHealth, KeptConfigAnswer } from '@clarion/cluster'
-import { type ConfigObjects, DELIBERATE_MS } from '@clarion/core'
+import { type ConfigObjects, DELIBERATE_MS, type KeptCopy } from '@clarion/core'
 import { describe, expect, test } from '@jest/globals'
 import { virtualClock } from 'memberlist-ts'
 import { stubCluster } from '../../../cluster/src/testing/stub-cluster.ts'
@@ -20,12 +20,18 @@ function start(config: ConfigObjects, kept: readonly KeptConfigAnswer[], health 
     keptConfig: async () => (answers.length > 1 ? answers.shift() : answers[0]) ?? { objects: undefined },
   })
   const state = { found: 'not yet' as ConfigObjects | undefined | 'not yet' }
-  void findFormerConfig({ cluster, clock, log }).then((found) => {
-    state.found = found
+  const adopted: ConfigObjects[] = []
+  const stop = new AbortController()
+  const adoptLate = ({ objects }: KeptCopy) => adopted.push(objects)
+  void findFormerConfig({ cluster, clock, log, adoptLate, stop: stop.signal }).then((found) => {
+    state.found = found?.objects
   })
   const settled = () => new Promise<void>((resolve) => setImmediate(resolve))
   return {
     warned: log.warned,
+    adopted,
+    clock,
+    stop,
     async later(ms = 0) {
       await settled()
       await clock.advance(ms)
@@ -59,16 +65,28 @@ describe('the kept configuration', () => {
     expect([one.found(), one.warned]).toEqual([WHOLE, []])
   })
 
-  test.each([
-    [15, WHOLE],
-    [16, undefined],
-  ])('is awaited for 15 s at a busy server, which refuses %i reads', async (refusals, expected) => {
-    const speaker = start(NO_POOLS, [
-      ...Array(refusals).fill({ unread: 'too many requests', isTransient: true }),
-      { objects: WHOLE },
-    ])
-    for (let second = 0; second < 15; second++) await speaker.later(1_000)
-    expect(speaker.found()).toEqual(expected)
+  test('is adopted later if the speaker had to start without it', async () => {
+    const speaker = start(NO_POOLS, [...Array(20).fill({ unread: 'too many requests' }), { objects: WHOLE }])
+    for (let second = 0; second < 3; second++) await speaker.later(1_000)
+    expect([speaker.found(), speaker.adopted]).toEqual([undefined, []])
+    for (let tries = 0; tries < 30; tries++) await speaker.later(10_000)
+    expect([speaker.adopted, speaker.clock.waiting()]).toEqual([[WHOLE], 0])
+  })
+
+  test('is awaited for as long as the CRDs are missing', async () => {
+    const speaker = start(NOTHING, [...Array(5).fill({ unread: 'too many requests' }), { objects: WHOLE }], MISSING)
+    for (const ms of [1_000, 1_000, 1_000, 10_000]) await speaker.later(ms)
+    expect(speaker.found()).toBe('not yet')
+    await speaker.later(10_000)
+    expect([speaker.found(), speaker.adopted]).toEqual([WHOLE, []])
+  })
+
+  test('is no longer read when the speaker stops', async () => {
+    const speaker = start(WHOLE, [{ unread: 'forbidden' }])
+    for (let second = 0; second < 3; second++) await speaker.later(1_000)
+    expect(speaker.clock.waiting()).toBe(1)
+    speaker.stop.abort()
+    expect(speaker.clock.waiting()).toBe(0)
   })
 
   test('only the advertisements are gone: it is read again when the controller must have decided', async () => {

@@ -23,7 +23,7 @@ async function losePool(when: 'before' | 'after') {
   stage.setNode('n2')
   movePod('n2')
   configure(when === 'before' ? { pools: OTHERS } : {})
-  main.serve(undefined, whole)
+  main.serve(undefined, { objects: whole })
   configure({ pools: OTHERS })
   await stage.sent()
   return { ...stage, movePod, configure, decision: () => main.decisions().get(web.key) }

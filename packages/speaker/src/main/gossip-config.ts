@@ -1,9 +1,8 @@
 /**
  * Reads `/etc/metallb/memberlist/config.json` (ConfigMap metallb-memberlist-config), whose gossip settings replace the LAN or WAN profile.
  */
-import { readFile } from 'node:fs/promises'
 import { parseDuration } from '@clarion/core'
-import { decodeText, type Log } from '@clarion/program'
+import { type Log, readText } from '@clarion/program'
 import { StartRefused } from '@clarion/program/error-of'
 import { type Config, lanConfig } from 'memberlist-ts'
 import * as z from 'zod'
@@ -45,12 +44,12 @@ const SETTINGS = z
  * memberlist's LAN defaults, whereas MetalLB uses 0 for a missing number, and stops for a missing duration.
  */
 export async function readGossipConfig(path: string, log: Log): Promise<Config | undefined> {
-  const bytes = await readFile(path).catch((error: NodeJS.ErrnoException) => {
+  const text = await readText(path).catch((error: NodeJS.ErrnoException) => {
     if (error.code === 'ENOENT') return undefined
     throw error
   })
-  if (bytes === undefined) return undefined
-  const read = SETTINGS.loose().safeParse(parseJson(decodeText(bytes), path))
+  if (text === undefined) return undefined
+  const read = SETTINGS.loose().safeParse(parseJson(text, path))
   if (!read.success) throw new StartRefused(`${path}: ${z.prettifyError(read.error)}`)
   const settings = Object.entries(read.data).filter(([key]) => key in SETTINGS.shape)
   const unknown = Object.keys(read.data).filter((key) => !(key in SETTINGS.shape))

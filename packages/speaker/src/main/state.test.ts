@@ -102,6 +102,7 @@ describe('the answers of a speaker', () => {
     expect(state.speaker()).toEqual({
       apiVersion: 'clarion.dev/state/v1',
       kind: 'SpeakerState',
+      lost: [],
       node: 'a',
       version: '1.2.3',
       at: '2026-05-01T10:00:01.000Z',

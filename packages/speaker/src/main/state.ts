@@ -12,6 +12,7 @@ import {
   type CandidateState,
   explain,
   type LinkState,
+  type MovePolicy,
   type OwnerState,
   type ServiceKey,
   type ServiceState,
@@ -25,6 +26,7 @@ import { hasAddress, isInSubnet, type Link } from '@clarion/link/rules'
 import type { PeerStatus } from '../bgp-protocol.ts'
 import type { AnnouncementDecision } from './l2/decider.ts'
 import type { Observed, Owned } from './l2/observed.ts'
+import { areInElection, listClientLinks, listSubnets } from './owners/client-links.ts'
 
 const MAX_ADDRESSES = 2_000
 const MAX_NODES = 1_000
@@ -35,6 +37,7 @@ export interface StateOptions {
   readonly version: string
   /** Whether gossip is on. If it is off, these pages show every candidate as alive. */
   readonly gossip: boolean
+  readonly movePolicy?: MovePolicy
   readonly observed: Observed
   /** Returns the reasons why the speaker is not ready. */
   readonly missing: () => readonly string[]
@@ -55,6 +58,7 @@ export function createState({
   node,
   version,
   gossip,
+  movePolicy,
   observed,
   missing,
   decisions,
@@ -81,6 +85,7 @@ export function createState({
           losses: observed.losses(),
           slowInterfaces: observed.slowInterfaces().slice(0, MAX_LINKS),
         }),
+        lost: listLost(node, observed),
         health: observed.health(),
         // The addresses of the speakers that still use the key of a replaced gossip Secret.
         onFormerKey: observed.onFormerKey().slice(0, MAX_NODES),
@@ -112,7 +117,7 @@ export function createState({
         pool: decision.pool,
         advertisements: decision.advertisements.map(({ name }) => name),
         candidates: truncate(
-          explain(decision, alive, reportedOwner),
+          explain(decision, alive, reportedOwner, movePolicy),
           MAX_NODES,
           (candidate): CandidateState => ({
             node: candidate.node,
@@ -138,15 +143,30 @@ function describeServiceAddress(owned: Owned, node: string, observed: Observed):
   }
 }
 
+export const listLost = (self: string, { silent }: Observed): NonNullable<SpeakerState['lost']> =>
+  [...silent.lost()].flatMap(([node, since]) => (node === self ? [] : { node, since: stamp(since) }))
+
 export function describeLinks(observed: Observed): Some<LinkState> {
   const { counting, ignored } = observed.links()
   const isReached = (address: Ip): boolean => counting.some((link) => link.carrier && isInSubnet(link, address))
   /** Whether the link's subnet contains an owned address that no link with a carrier can reach. */
   const isNeeded = (link: Link): boolean =>
     hasAddress(link) && Iterator.from(observed.owners()).some(({ address }) => isInSubnet(link, address) && !isReached(address))
-  const used = counting.map((link) => {
+  const missed = [...observed.silent.onLinks(), ...observed.unheard().map(({ node, interface: link }) => ({ node, link }))]
+  const used = counting.map((link): LinkState => {
     const { name, carrier, mac } = link
-    return { name, carrier, refused: null, mac, ...(!carrier && isNeeded(link) && { isNeeded: true }) }
+    const misses = [...new Set(missed.flatMap((silence) => (silence.link === name ? silence.node : [])))]
+    const subnets = listSubnets(link)
+    return {
+      name,
+      carrier,
+      refused: null,
+      mac,
+      ...(!carrier && isNeeded(link) && { isNeeded: true }),
+      ...(subnets.length > 0 && { subnets }),
+      ...(misses.length > 0 && { misses }),
+      reachesClients: observed.reachesClients(name),
+    }
   })
   return truncate([...used, ...ignored.map(({ name, mac, why }) => ({ name, carrier: null, refused: why, mac }))], MAX_LINKS)
 }
@@ -160,7 +180,14 @@ export function describeAddress(owned: Owned, node: string, observed: Observed):
   const answering = observed.interfaces(address)
   const isAwaited = answering.length === 0 && ownFault === undefined
   const interfaces = isAwaited ? [...linkOwners].flatMap(([link, linkOwner]) => (linkOwner === node ? link : [])) : answering
-  return { ...ownerState(owned, observed.links().counting), service, interfaces }
+  const { counting } = observed.links()
+  const clientLinks = listClientLinks(address, counting)
+  return {
+    ...ownerState(owned, counting),
+    service,
+    interfaces,
+    ...(areInElection(clientLinks, owned.linkOwners) && { subnetInterfaces: clientLinks.map(({ name }) => name) }),
+  }
 }
 
 const ownerState = (

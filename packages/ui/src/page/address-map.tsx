@@ -1,7 +1,15 @@
 /** The pools with their address maps. Each state has a shape of its own, so the map needs no colour. */
-import type { VNode } from 'preact'
+import { Fragment, type VNode } from 'preact'
 import { countOf, escapeInvisible, formatCount } from '../format.ts'
-import { type AddressState, type ListedPool, type MapStretch, type PoolRow, STATE_WORDS, type View } from '../view.ts'
+import {
+  type AddressState,
+  type ListedPool,
+  type MapRange,
+  type MapStretch,
+  type PoolRow,
+  STATE_WORDS,
+  type View,
+} from '../view.ts'
 import { linkTo } from './navigation.ts'
 import { Folded, Rows, Text } from './parts.tsx'
 
@@ -12,13 +20,23 @@ const STATES = Object.keys(STATE_WORDS) as readonly AddressState[]
 export function Pools({ pools, arePoolsOld }: View): VNode {
   if (pools.length === 0) return <p class="soft">{arePoolsOld ? 'They cannot be counted now.' : 'There are none.'}</p>
   const [shown, folded] = [pools.filter(({ isFolded }) => !isFolded), pools.filter(({ isFolded }) => isFolded)]
-  const used = folded.reduce((sum, { counts }) => sum + counts.used, 0)
-  const urgent = folded.filter(({ warning, counts }) => warning !== '' || counts.free === 0).length
+  const used = folded.flatMap(({ rows }) => rows).reduce((sum, { counts }) => sum + counts.used, 0)
+  const urgent = folded.filter(({ needsAttention }) => needsAttention).length
+  const drawPool = ({ name, rows }: ListedPool): VNode => (
+    <Fragment key={name}>
+      {rows.map((row) => (
+        <Pool key={row.family} {...row} />
+      ))}
+    </Fragment>
+  )
   return (
     <div class={arePoolsOld ? 'old' : undefined}>
-      {arePoolsOld && <p class="soft">They cannot be counted now. These are their last counts.</p>}
+      <p class="soft">
+        {countOf(pools.length, 'pool')}
+        {arePoolsOld && '. Their addresses cannot be counted now, so these are the last counts.'}
+      </p>
       <Folded
-        rows={[...shown, ...folded].map((pool) => <Pool key={`${pool.name} ${pool.family}`} {...pool} />)}
+        things={[...shown, ...folded].map(drawPool)}
         shown={shown.length}
         summarySuffix={`with ${countOf(used, 'used address', 'used addresses')}${urgent > 0 ? `; ${countOf(urgent, 'needs', 'need')} attention` : ''}`}
       />
@@ -26,7 +44,7 @@ export function Pools({ pools, arePoolsOld }: View): VNode {
   )
 }
 
-export function Pool({ name, family, about, counts, grid, stretches, warning = '' }: PoolRow & Partial<ListedPool>): VNode {
+export function Pool({ name, family, about, counts, grid, stretches, warning = '' }: PoolRow): VNode {
   const presentStates = STATES.filter((state) => counts[state] > 0)
   const size = presentStates.reduce((sum, state) => sum + counts[state], 0)
   return (
@@ -63,23 +81,29 @@ export function Pool({ name, family, about, counts, grid, stretches, warning = '
 }
 
 /**
- * Draws a cell for each address, labelled with its last octet or group. Keyboards and screen readers skip the grid, because the
- * pool's details have the same data as a table.
+ * Draws a cell for each address, labelled with its last octet or group. Those labels can repeat, so each of several ranges gets a
+ * heading. Keyboards and screen readers skip the grid, because the pool's details have the same data as a table.
  */
-const Grid = ({ grid }: { grid: readonly MapStretch[] }): VNode => (
+const Grid = ({ grid }: { grid: readonly MapRange[] }): VNode => (
   <div class="map" aria-hidden="true">
-    {grid.flatMap(({ state, addresses, note }) =>
-      addresses.map((address) => (
-        <a
-          key={address}
-          class={state}
-          href={linkTo('address', address)}
-          tabIndex={-1}
-          title={escapeInvisible(`${address} is ${STATE_WORDS[state]}${note && `: ${note}`}`)}
-        >
-          {/\w*$/.exec(address)?.[0] || '0'}
-        </a>
-      )),
-    )}
+    {grid.map(({ written, stretches }) => (
+      <Fragment key={written}>
+        {grid.length > 1 && <span class="range code soft">{escapeInvisible(written)}</span>}
+        {stretches.flatMap(drawCells)}
+      </Fragment>
+    ))}
   </div>
 )
+
+const drawCells = ({ state, addresses, note }: MapStretch): readonly VNode[] =>
+  addresses.map((address) => (
+    <a
+      key={address}
+      class={state}
+      href={linkTo('address', address)}
+      tabIndex={-1}
+      title={escapeInvisible(`${address} is ${STATE_WORDS[state]}${note && `: ${note}`}`)}
+    >
+      {/\w*$/.exec(address)?.[0] || '0'}
+    </a>
+  ))

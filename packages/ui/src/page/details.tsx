@@ -1,6 +1,6 @@
 import type { ComponentChildren, VNode } from 'preact'
 import { useLayoutEffect, useRef } from 'preact/hooks'
-import { escapeInvisible } from '../format.ts'
+import { escapeInvisible, formatTime, NO_ANSWER } from '../format.ts'
 import { type Route, writeRoute } from '../route.ts'
 import type { Details } from '../view.ts'
 import { Pool } from './address-map.tsx'
@@ -15,13 +15,22 @@ export function DetailsOfLocation({ revision, banner }: { revision: number; bann
   const route = currentRoute()
   const subject = route.subject && `${route.subject.kind} ${route.subject.name}`
   const dialog = useRef<HTMLDialogElement>(null)
-  useLayoutEffect(() => (subject === undefined ? dialog.current?.close() : dialog.current?.showModal()), [subject])
-  // The `close` event is asynchronous. If the dialog has reopened for another subject by then, the URL must stay.
-  const clearSubject = () => dialog.current?.open || changeRoute({ subject: undefined }, 'replaceState')
+  const closeButton = useRef<HTMLButtonElement>(null)
+  useLayoutEffect(() => {
+    if (subject === undefined) return dialog.current?.close()
+    dialog.current?.showModal()
+    // A link inside the dialog has just been replaced, and the keyboard's focus would be lost with it.
+    closeButton.current?.focus()
+  }, [subject])
+  // Closing is a step of its own, so Back opens the dialog again. The `close` event is asynchronous: by then the dialog may have
+  // reopened for another subject, or Back itself may have closed it.
+  const clearSubject = (): void => {
+    if (!dialog.current?.open && currentRoute().subject !== undefined) changeRoute({ subject: undefined })
+  }
   return (
     <dialog ref={dialog} aria-label="Details" closedby="any" onClose={clearSubject}>
       {banner}
-      <button type="button" onClick={() => dialog.current?.close()}>
+      <button ref={closeButton} type="button" onClick={() => dialog.current?.close()}>
         Close
       </button>
       <ShareButton />
@@ -31,13 +40,18 @@ export function DetailsOfLocation({ revision, banner }: { revision: number; bann
 }
 
 function Contents({ route, revision }: { route: Route; revision: number }): VNode {
-  const details = useFetched<Details>(`details?${writeRoute(route)}`, revision)
+  const { answer: details, isForOtherPath, hasFailed } = useFetched<Details>(`details?${writeRoute(route)}`, revision)
   const loadingText = `Asking about ${route.subject?.kind} ${escapeInvisible(route.subject?.name ?? '')} …`
-  if (typeof details !== 'object') return <p class="soft">{details === 'failed' ? 'clarion ui does not answer.' : loadingText}</p>
-  const { title, notes, needs, pools, tables, command } = details
+  const waiting = <p class="soft">{hasFailed ? NO_ANSWER : loadingText}</p>
+  if (details === undefined) return waiting
+  const { title, at, notes, needs, pools, tables, command } = details
   return (
     <>
-      <h2>{escapeInvisible(title)}</h2>
+      <h2>
+        {escapeInvisible(title)}
+        {at !== undefined && <time dateTime={at}>{` at ${formatTime(at)}`}</time>}
+      </h2>
+      {(hasFailed || isForOtherPath) && waiting}
       {needs.length > 0 && <Needs needs={needs} />}
       {notes.map((note) => (
         <p key={note}>
@@ -51,17 +65,15 @@ function Contents({ route, revision }: { route: Route; revision: number }): VNod
           ))}
         </ul>
       )}
-      {tables
-        .filter(({ rows }) => rows.length > 0)
-        .map((table) => (
-          <section key={table.title}>
-            <div class="titled">
-              <h3>{table.title}</h3>
-              <Pager table={table} turnTo={(detailsPage) => changeRoute({ detailsPage })} />
-            </div>
-            <Rows {...table} />
-          </section>
-        ))}
+      {tables.map((table) => (
+        <section key={table.title}>
+          <div class="titled">
+            <h3>{table.title}</h3>
+            <Pager table={table} turnTo={(detailsPage) => changeRoute({ detailsPage })} />
+          </div>
+          <Rows {...table} />
+        </section>
+      ))}
       {command !== null && (
         <section>
           <h3>In a terminal</h3>

@@ -1,43 +1,58 @@
 import type { View } from '../view.ts'
+import { RETRY_AFTER_MS } from './hooks.ts'
 
 /** The server counts as unreachable after this long without an event, which means two missed pings. */
 const SERVER_TIMEOUT_MS = 12_000
 
+/** Why the page gets no data from the server, and what the user can do. */
+export interface Interruption {
+  readonly title: string
+  readonly remedy: string
+}
+
+/** Gets the last view, if one has arrived. While there is an `interruption`, that view is old. */
+type Show = (view: View | undefined, interruption?: Interruption) => void
+
 /**
- * Subscribes to the server's events, and calls `show` with each new view. If the server stops answering, the last view is shown
- * again as "not live", with a warning as its headline.
+ * Subscribes to the server's events, and calls `show` after each change. It reconnects by itself, because an EventSource gives up for
+ * good after an HTTP error, and never notices a silent server.
  */
-export function followView(show: (view: View) => void): void {
-  const events = new EventSource('events')
+export function followView(show: Show): void {
+  let events: EventSource | undefined
   let view: View | undefined
-  let timeout: number | undefined
-  let isStale = false
+  let timer: number | undefined
 
-  function showAsStale(title: string, remedy: string): void {
-    clearTimeout(timeout)
-    isStale = true
-    const more = `The page shows the last known state. ${remedy}`
-    if (view !== undefined) show({ ...view, pace: 'not live', verdict: { level: 'unknown', title, more } })
+  function interrupt(title: string, remedy: string): void {
+    clearTimeout(timer)
+    events?.close()
+    show(view, { title, remedy })
   }
 
-  const onServerLost = () => showAsStale('clarion ui does not answer', 'Look at its terminal.')
-
-  function onEvent(changedFields?: View): void {
-    clearTimeout(timeout)
-    timeout = setTimeout(onServerLost, SERVER_TIMEOUT_MS)
-    if (changedFields !== undefined) view = { ...view, ...changedFields }
-    if (view !== undefined && (isStale || changedFields !== undefined)) show(view)
-    isStale = false
+  function onServerLost(): void {
+    interrupt('clarion ui does not answer', 'Look at its terminal. The page keeps trying.')
+    timer = setTimeout(connect, RETRY_AFTER_MS)
   }
 
-  const closeWith = (title: string, remedy: string) => () => {
-    events.close()
-    showAsStale(title, remedy)
+  function restartTimeout(): void {
+    clearTimeout(timer)
+    timer = setTimeout(onServerLost, SERVER_TIMEOUT_MS)
   }
 
-  events.addEventListener('view', ({ data }) => onEvent(JSON.parse(data)))
-  events.addEventListener('ping', () => onEvent())
-  events.addEventListener('error', onServerLost)
-  events.addEventListener('end', closeWith('clarion ui has ended', 'Start it again, and open the new address.'))
-  events.addEventListener('replaced', closeWith('Newer tabs have replaced this one', 'Reload it to continue here.'))
+  function onView(changedFields: View): void {
+    restartTimeout()
+    view = { ...view, ...changedFields }
+    show(view)
+  }
+
+  function connect(): void {
+    restartTimeout()
+    events = new EventSource('events')
+    events.addEventListener('view', ({ data }) => onView(JSON.parse(data)))
+    events.addEventListener('ping', restartTimeout)
+    events.addEventListener('error', onServerLost)
+    events.addEventListener('end', () => interrupt('clarion ui has ended', 'Start it again, and open the new address.'))
+    events.addEventListener('replaced', () => interrupt('Newer tabs have replaced this one', 'Reload it to continue here.'))
+  }
+
+  connect()
 }

@@ -1,14 +1,17 @@
 import { render } from 'preact'
+import { markAsOld } from '../stale.ts'
 import type { View } from '../view.ts'
-import { followView } from './follow-view.ts'
-import { Page } from './page.tsx'
+import { followView, type Interruption } from './follow-view.ts'
+import { EmptyPage, Page } from './page.tsx'
 
 /** Addresses that move between nodes are animated, unless more than this many move at once. */
 const MAX_ANIMATED_MOVES = 50
 
 let latestView: View | undefined
 
-followView((view) => {
+followView((lastView, interruption) => {
+  if (lastView === undefined) return render(<EmptyPage interruption={interruption} />, document.body)
+  const view = interruption === undefined ? lastView : markInterrupted(lastView, interruption)
   const movedCount = latestView === undefined ? 0 : countMoved(latestView, view)
   latestView = view
   const mayAnimate = 'startViewTransition' in document && !matchMedia('(prefers-reduced-motion: reduce)').matches
@@ -19,6 +22,10 @@ followView((view) => {
 })
 
 addEventListener('hashchange', draw)
+render(<EmptyPage interruption={undefined} />, document.body)
+
+const markInterrupted = (view: View, { title, remedy }: Interruption): View =>
+  markAsOld(view, { title, more: `The page shows the last known state. ${remedy}` })
 
 function draw(): void {
   if (latestView !== undefined) render(<Page view={latestView} />, document.body)

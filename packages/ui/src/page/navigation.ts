@@ -11,8 +11,8 @@ export const linkTo = (kind: Subject['kind'], name: string): string =>
 export const linkToServices = (filter: Partial<ServiceFilter>): string =>
   fragmentOf({ ...currentRoute(), ...NO_FILTER, ...filter, page: 1, subject: undefined })
 
-/** Updates the URL, and renders again. Pass `replaceState` for a change that the Back button should skip. */
-export function changeRoute(change: Partial<Route>, how: 'pushState' | 'replaceState' = 'pushState'): void {
-  history[how](null, '', fragmentOf({ ...currentRoute(), ...change }))
+/** Updates the URL, and renders again. */
+export function changeRoute(change: Partial<Route>): void {
+  history.pushState(null, '', fragmentOf({ ...currentRoute(), ...change }))
   dispatchEvent(new Event('hashchange'))
 }

@@ -4,6 +4,7 @@ import { escapeInvisible, formatTime } from '../format.ts'
 import type { Table, Verdict, View } from '../view.ts'
 import { Pools } from './address-map.tsx'
 import { DetailsOfLocation } from './details.tsx'
+import type { Interruption } from './follow-view.ts'
 import { useThrottled } from './hooks.ts'
 import { ManualLink } from './manual.tsx'
 import { linkTo } from './navigation.ts'
@@ -81,6 +82,13 @@ export function Page({ view }: { view: View }): VNode {
   )
 }
 
+/** Stands in for the page until the first view has arrived. */
+export const EmptyPage = ({ interruption }: { interruption: Interruption | undefined }): VNode => (
+  <main>
+    <Headline level="unknown" title={interruption?.title ?? 'Reading the cluster …'} more={interruption?.remedy ?? ''} />
+  </main>
+)
+
 const Section = ({ title, children }: { title: string; children: ComponentChildren }): VNode => (
   <section aria-label={title}>
     <h2>{title}</h2>
@@ -95,13 +103,13 @@ const TableSection = (table: Table): VNode | null =>
     </Section>
   )
 
-const writeHeadline = ({ title, since }: Verdict): string =>
-  escapeInvisible(since === undefined ? title : `${title} ${formatTime(since)}`)
+const writeHeadline = ({ lastKnown, title, since }: Verdict): string =>
+  escapeInvisible([lastKnown, title, since && formatTime(since)].filter(Boolean).join(' '))
 
 /** Stays in sight while the page scrolls, because old tables look just like live ones. */
 const StaleBanner = (verdict: Verdict): VNode => (
   <p class="stale">
-    <b>Not live.</b> {writeHeadline(verdict)}. This is the last known state.
+    <b>Not live.</b> {writeHeadline({ ...verdict, lastKnown: undefined })}. This is the last known state.
   </p>
 )
 

@@ -9,13 +9,18 @@ import { Message } from './manual.tsx'
 import { currentRoute, linkTo, linkToServices } from './navigation.ts'
 
 export function Text({ text, kind, look }: Cell): VNode {
-  if (kind === undefined) return <span class={look}>{escapeInvisible(text)}</span>
+  const shown = look === 'code' || kind === 'address' ? allowBreaks(escapeInvisible(text)) : escapeInvisible(text)
+  if (kind === undefined) return <span class={look}>{shown}</span>
   return (
     <a class={`${kind === 'address' ? 'code' : 'name'} ${look ?? ''}`} href={linkTo(kind, text)}>
-      {escapeInvisible(text)}
+      {shown}
     </a>
   )
 }
+
+/** Lets a line break between the groups of an IPv6 address, so that it need not break inside one. */
+const allowBreaks = (text: string): readonly (string | VNode)[] =>
+  text.split(/(?<=:)(?!:)/).flatMap((group, i) => (i === 0 ? group : [<wbr key={i} />, group]))
 
 export const Names = ({ names }: { names: readonly Cell[] }): VNode => (
   <>
@@ -138,24 +143,23 @@ export const ShareButton = (): VNode => (
   <CopyButton text={`clarion ui --view '${writeRoute(currentRoute())}'`} label="Share" done="Command copied" />
 )
 
-/** Shows the first `shown` rows, and collapses the others under a summary that ends with `summarySuffix`. */
-export const Folded = ({
-  rows,
-  shown,
-  summarySuffix,
-}: {
-  rows: readonly VNode[]
-  shown: number
-  summarySuffix: string
-}): VNode => (
+interface FoldedProps {
+  /** One element for each thing, however many rows it takes, because the summary counts them. */
+  readonly things: readonly VNode[]
+  readonly shown: number
+  readonly summarySuffix: string
+}
+
+/** Shows the first `shown` things, and collapses the others under a summary that ends with `summarySuffix`. */
+export const Folded = ({ things, shown, summarySuffix }: FoldedProps): VNode => (
   <>
-    <ul class="rows">{rows.slice(0, shown)}</ul>
-    {rows.length > shown && (
+    <ul class="rows">{things.slice(0, shown)}</ul>
+    {things.length > shown && (
       <details>
         <summary>
-          {formatCount(rows.length - shown)} more, {summarySuffix}
+          {formatCount(things.length - shown)} more, {summarySuffix}
         </summary>
-        <ul class="rows">{rows.slice(shown)}</ul>
+        <ul class="rows">{things.slice(shown)}</ul>
       </details>
     )}
   </>

@@ -16,5 +16,5 @@ export function Peers({ peers }: { peers: readonly PeerRow[] }): VNode {
   ))
   // A peer with a session that is down is never collapsed.
   const shown = Math.max(UNFOLDED_ROWS, peers.findLastIndex(({ up, all }) => up < all) + 1)
-  return <Folded rows={rows} shown={shown} summarySuffix="with all sessions up" />
+  return <Folded things={rows} shown={shown} summarySuffix="with all sessions up" />
 }

@@ -1,5 +1,6 @@
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
+import { NO_ANSWER } from '../format.ts'
 import type { Table } from '../view.ts'
 import { fetchJson, useFetched } from './hooks.ts'
 import { linkTo, linkToServices } from './navigation.ts'
@@ -35,19 +36,20 @@ async function openFirstHit(text: string): Promise<void> {
 }
 
 function Hits({ text, revision }: { text: string; revision: number }): VNode {
-  const hits = useFetched<Table>(searchPath(text), revision)
+  const { answer, isForOtherPath, hasFailed } = useFetched<Table>(searchPath(text), revision)
+  const hits = isForOtherPath ? undefined : answer
   return (
     <div class="hits">
       <div>
         <p class="soft" role="status">
-          {hits === 'failed' ? 'clarion ui does not answer.' : (hits?.title ?? 'Searching …')}
+          {hasFailed ? NO_ANSWER : (hits?.title ?? 'Searching …')}
         </p>
-        {typeof hits === 'object' && hits.rest !== undefined && (
+        {hits?.rest !== undefined && (
           <p class="more">
             <a href={linkToServices(hits.rest)}>Show these Services in the table</a>
           </p>
         )}
-        {typeof hits === 'object' && <Rows {...hits} />}
+        {hits !== undefined && <Rows {...hits} />}
       </div>
     </div>
   )

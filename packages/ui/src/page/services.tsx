@@ -1,7 +1,7 @@
 /** The table of all Services. The server filters, sorts and pages it, so the page holds only the rows that it shows. */
 import type { VNode } from 'preact'
 import { useEffect, useRef } from 'preact/hooks'
-import { countOf, escapeInvisible, formatCount } from '../format.ts'
+import { countOf, escapeInvisible, formatCount, NO_ANSWER } from '../format.ts'
 import { isFiltered, NO_FILTER, type Route, writeRoute } from '../route.ts'
 import { type Choice, PAGE_ROWS, SERVICE_COLUMNS, type ServiceColumn, type ServiceTable } from '../view.ts'
 import { useFetched } from './hooks.ts'
@@ -12,7 +12,7 @@ import { Rows, ShareButton } from './parts.tsx'
 export function Services({ revision }: { revision: number }): VNode {
   const route = currentRoute()
   const query = writeRoute({ ...route, subject: undefined })
-  const table = useFetched<ServiceTable>(`services?${query}`, revision)
+  const { answer: table, isForOtherPath, hasFailed } = useFetched<ServiceTable>(`services?${query}`, revision)
   const container = useRef<HTMLDivElement>(null)
   const isLoaded = table !== undefined
   // Scroll to the table when a link from elsewhere changes its filters, but not while the focus is inside it.
@@ -20,7 +20,8 @@ export function Services({ revision }: { revision: number }): VNode {
     const section = container.current?.parentElement
     if (query !== '' && isLoaded && !section?.contains(document.activeElement)) section?.scrollIntoView()
   }, [query, isLoaded])
-  if (typeof table !== 'object') return <p class="soft">{table === 'failed' ? 'clarion ui does not answer.' : 'Asking …'}</p>
+  const waiting = <p class="soft">{hasFailed ? NO_ANSWER : 'Asking …'}</p>
+  if (table === undefined) return waiting
   return (
     <div ref={container} class={table.all > PAGE_ROWS ? 'services paged' : 'services'}>
       <div class="filters">
@@ -30,7 +31,8 @@ export function Services({ revision }: { revision: number }): VNode {
         <ShareButton />
         <Pager table={table} turnTo={(page) => changeRoute({ page })} />
       </div>
-      {isFiltered(route) && (
+      {(hasFailed || isForOtherPath) && waiting}
+      {isFiltered(route) && !isForOtherPath && (
         <p class="soft">
           {route.text !== '' && `Name or IP: ${escapeInvisible(route.text)}. `}
           {route.port !== '' && `Port: ${escapeInvisible(route.port)}. `}
@@ -42,6 +44,7 @@ export function Services({ revision }: { revision: number }): VNode {
       )}
       <Rows
         {...table}
+        rows={isForOtherPath ? [] : table.rows}
         labels={SERVICE_COLUMNS}
         head={SERVICE_COLUMNS.map((column) => <Heading key={column} column={column} route={route} />)}
       />

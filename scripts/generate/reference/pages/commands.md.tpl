@@ -59,7 +59,8 @@ With `--strict`, warnings also cause exit code 1. Lines that begin with `Not che
   and `plan` does not warn when the announced one gives up that IP.
 - After a confirmation, Services may get their new IPs in another order than the second table shows.
 - If the edit fulfils an older request, as by adding the pool that a Service names, that move causes exit code 1 too.
-- All Services that name an edited reservation count towards a mass release, even if it has room for only one, or gets that room through the edit.
+- If the edit would be held, it prints the token, which is `holdToken` in JSON. It prints none if another order gives another token.
+- All Services that name an edited reservation are held, even if it has room for only one.
 - If you edit only Services, a hold of other Services causes only a warning.
 - It assumes that a new Service has a ready pod on every node, and that the nodes' subnets are /24 and /64.
 - A manifest replaces its object, whereas `kubectl apply` keeps labels and annotations that were set in another way.

@@ -1,6 +1,6 @@
 /**
- * Simulates the controller to predict whether each Service gets back the address that it has in a backup. The simulation begins
- * five minutes after the restore, when other Services can take an address. It first reconciles the existing Services. Then it
+ * Simulates the controller to predict whether each Service gets back the address that it has in a backup. It first
+ * reconciles the existing Services. Then it
  * creates a "stand-in", a Service made up from the saved claims, for each one that does not exist yet.
  */
 
@@ -8,12 +8,12 @@ import type { ClusterFacts } from '@clarion/cluster'
 import {
   type AddressIndex,
   awaitsUntil,
-  CLAIM_WAITS_MS,
   type ClaimView,
   type Decision,
   RESTORED_COOLDOWN_MS,
   type Refusal,
   refusalMessage,
+  SERVICE_WAITS_MS,
   type ServiceKey,
   type ServiceView,
   spanOf,
@@ -87,8 +87,8 @@ export function simulateRestore(
   const serviceOrStandIn = (key: ServiceKey) => facts.services.get(key) ?? standInFor(key, claimsOf(key), lbClass)
   const services = new Map([...facts.services, ...byService.keys().map((key) => [key, serviceOrStandIn(key)] as const)])
   const after = { ...factsAfter(facts, [], now), services, config: withoutServiceSelectors(facts.config) }
-  // CLAIM_WAITS_MS are the five minutes for which a restored claim blocks its address although its Service is missing.
-  const scene = { before: facts, after, lbClass, now: now + CLAIM_WAITS_MS, assumesSync: true }
+  // The simulation begins when the Services that cannot have their former addresses have taken others.
+  const scene = { before: facts, after, lbClass, now: now + SERVICE_WAITS_MS, assumesSync: true }
   const simulation = new Simulation(scene)
   const predictions: AddressPrediction[] = []
   // Each Service is evaluated right after its own stage. The scene's only edits of Services are the stand-ins.
@@ -140,7 +140,7 @@ function describeSuccess(address: Ip, simulated: SimulatedService, facts: Cluste
 function describeFullQuota(address: Ip, { view: { namespace }, index }: SimulatedService): string {
   const refusal = index.constraints.counts.whyNotGainAny(index.poolAt(address)?.name ?? '', familyOf(address), namespace)
   if (refusal?.why !== 'QuotaExceeded') return ''
-  return `. Its claim counts in the full quota ${refusal.quota}, but blocks other Services of ${namespace} for only five minutes`
+  return `. Its claim counts in the full quota ${refusal.quota}, so new Services of ${namespace} wait until you delete it`
 }
 
 /**
@@ -168,9 +168,7 @@ function describeTaken(address: Ip, by: ServiceKey, simulated: SimulatedService,
     remedy: `${firstStep}, and repeat the command`,
   })
   if (occupant?.request.ips.includes(address)) return taken(`${by} requests the address`, `remove that request from ${by}`)
-  const message = occupant?.ips.includes(address)
-    ? `${by} has the address`
-    : `the address is kept for ${by}, or that Service takes it after five minutes`
+  const message = occupant?.ips.includes(address) ? `${by} has the address` : `the address is kept for ${by}`
   if (!services.has(view.key)) return taken(message, `create ${view.key}`)
   const { why, remedy } = describeLackOfRoom(address, by, simulated)
   return taken(message + why, remedy)

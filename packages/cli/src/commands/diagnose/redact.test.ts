@@ -14,6 +14,12 @@ describe('every secret is removed', () => {
       { metadata: { annotations: { 'kubectl.kubernetes.io/last-applied-configuration': SECRET } } },
     ],
     ['a packed copy, as K3s keeps it', { metadata: { annotations: { 'objectset.rio.cattle.io/applied': `H4sI${SECRET}` } } }],
+    [
+      'a sharing key',
+      { metadata: { annotations: { 'metallb.io/allow-shared-ip': SECRET, 'metallb.universe.tf/allow-shared-ip': SECRET } } },
+    ],
+    ['the sharing key of a claim', { kind: 'AddressClaim', spec: { sharing: { key: SECRET, backend: '' } } }],
+    ['a sharing key in a log', `{"msg":"planned","sharingKey":"${SECRET}"}`],
     ['quoted twice', JSON.stringify(JSON.stringify(peer))],
     ['a Secret', { kind: 'Secret', metadata: { name: 'memberlist' }, data: { secretkey: SECRET, other: SECRET } }],
     ['a variable', { env: [{ name: 'ROUTER_PASSWORD', value: SECRET }] }],

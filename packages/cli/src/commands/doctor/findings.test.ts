@@ -13,7 +13,7 @@ import {
 import { checkArp, findSilent } from '../../../../diagnosis/src/checks/machine/lan.ts'
 import { type CheckFinding, type FindingLine, runChecks, writeLines } from '../../../../diagnosis/src/checks/run-checks.ts'
 import { CHECKS } from '../../../../diagnosis/src/checks/table.ts'
-import { readStates, summarizeState } from '../../../../diagnosis/src/cluster/speaker-answers.ts'
+import { readStates } from '../../../../diagnosis/src/cluster/speaker-answers.ts'
 import {
   AT,
   advertisementYaml,
@@ -23,10 +23,12 @@ import {
   serviceYaml,
   testCluster,
 } from '../../../../diagnosis/src/cluster/testing/test-cluster.ts'
-import { findMissed } from '../../../../diagnosis/src/cluster/weigh-testimonies.ts'
 import { askArp, type askOnLinks } from '../../../../diagnosis/src/evidence/ask-lan.ts'
 import { type Evidence, gatherEvidence, NOT_INSPECTED } from '../../../../diagnosis/src/evidence/evidence.ts'
 import type { Machine } from '../../../../diagnosis/src/evidence/machine.ts'
+import { findAbsences } from '../../../../diagnosis/src/ownership/absences.ts'
+import type { OwnerReport } from '../../../../diagnosis/src/ownership/owners.ts'
+import { testimonyOf } from '../../../../diagnosis/src/ownership/testimony.ts'
 import { evaluateInstallation } from '../../../../diagnosis/src/verdict.ts'
 import { PLAIN } from '../../output/paint.ts'
 import { renderFindings } from './render.ts'
@@ -107,7 +109,7 @@ describe('findings about the cluster', () => {
       [deaf, { addresses: HELD, heartbeatsFrom: some('n1') }],
       [/^n1: no heartbeats/],
     ],
-    ['nothing if the other speaker sends none, as in 0.1', [deaf, {}], []],
+    ['nothing if the other speaker sends none', [deaf, {}], []],
     [
       'members that one speaker does not hear on a link',
       [{ unheard: some({ node: 'n2', interface: 'eth1' }) }],
@@ -261,12 +263,11 @@ status: {loadBalancer: {ingress: [{ip: 192.0.2.128}]}}
   })
 
   test('a node whose heartbeats are lost is missed before gossip misses it', () => {
-    const losses = [{ node: 'n2', count: 1 }]
-    const findLost = (...heard: readonly string[]) => {
-      const { states } = answers(state('n1', ['n1', 'n2'], [], { losses, heartbeatsFrom: some(...heard) }))
-      return [...findMissed(['n2'], states.map(summarizeState)).keys()]
+    const findLost = (...lost: readonly string[]) => {
+      const { states } = answers(state('n1', ['n1', 'n2'], [], { lost: lost.map((node) => ({ node, since: AT })) }))
+      return [...findAbsences(['n2'], states.map(testimonyOf)).gone]
     }
-    expect([findLost(), findLost('n2')]).toEqual([['n2'], []])
+    expect([findLost('n2'), findLost()]).toEqual([['n2'], []])
   })
 
   test('longer intervals of heartbeats are one note', async () => {
@@ -392,8 +393,9 @@ describe('findings about the LAN', () => {
   const asked = (...macs: readonly (Mac | undefined)[]) => [
     { address: VIP, link: 'eth0', macs: new Set(macs.flatMap((mac) => mac ?? [])) },
   ]
+  const OWNED_BY_N1 = { address: VIP, node: 'n1' } as Partial<OwnerReport> as OwnerReport
   const arpFindings = (arp: Machine['arp'], here: Machine['here'], states: Evidence['states'] = []) => [
-    ...checkArp({ arp, here, far: [] }, { ...NOT_INSPECTED, states }),
+    ...checkArp({ arp, here, far: [] }, { ...NOT_INSPECTED, states, speakers: { owners: [OWNED_BY_N1] } }),
     ...findSilent({ arp, here }),
   ]
   const here = answers(state('n1', ['n1'], ['192.0.2.128'])).states[0]

@@ -1,4 +1,6 @@
 import { describe, expect, test } from '@jest/globals'
+import type { SpeakerReply } from '../../../../diagnosis/src/cluster/ask-speakers.ts'
+import { readServiceState } from '../../../../diagnosis/src/cluster/speaker-answers.ts'
 import { FakeApi } from '../../../../diagnosis/src/cluster/testing/fake-api.ts'
 import {
   AT,
@@ -19,8 +21,31 @@ const NODES = nodeYaml('n1') + nodeYaml('n2') + nodeYaml('n3', ", node.kubernete
 
 const WITH_ADDRESS = serviceYaml('web', { ip: '192.0.2.128' })
 
+/** Turns a speaker's answer about the Service into its answer to `/state`, which has the addresses that it owns. */
+function toStateReply(reply: SpeakerReply): SpeakerReply {
+  const read = 'body' in reply.answer ? readServiceState(reply.answer.body) : reply.answer
+  if ('failure' in read) return reply
+  const { node, service, addresses, interfaces, candidates } = read.state
+  const some = (items: readonly unknown[]) => ({ items, more: 0 })
+  const missed = candidates.items.filter(({ standing }) => standing === 'NoSpeaker')
+  const body = {
+    ...read.state,
+    kind: 'SpeakerState',
+    started: AT,
+    missing: [],
+    members: null,
+    lost: missed.map((candidate) => ({ node: candidate.node, since: AT })),
+    links: some([{ name: 'eth0', carrier: true, refused: null }]),
+    addresses: some(addresses.filter(({ owner }) => owner === node).map((owned) => ({ ...owned, service, interfaces }))),
+  }
+  return { from: node, answer: { status: 200, body } }
+}
+
+const openCluster: typeof testCluster = (manifests, more, replies = [], claims) =>
+  testCluster(manifests, { ask: async (path) => (path === '/state' ? replies.map(toStateReply) : replies), ...more }, [], claims)
+
 const explained = async (...args: Parameters<typeof testCluster>) => {
-  const explanation = await explainService('shop/web', await testCluster(...args), AT)
+  const explanation = await explainService('shop/web', await openCluster(...args), AT)
   return { explanation, text: renderExplanation(explanation, PLAIN) }
 }
 
@@ -137,12 +162,50 @@ Announcement, computed at 2026-05-01T10:00:00.000Z: no speaker answered
     expect(text).toMatch(/manual +Full +ipv4 +add addresses\n/)
   })
 
+  test.each([
+    [
+      'whose IP is held',
+      'MassReleaseHeld',
+      serviceYaml('web', { ip: '192.0.2.77', annotations: 'metallb.io/ip-allocated-from-pool: lan' }),
+    ],
+    ['that requests an IP', 'OutsideEveryPool', serviceYaml('web', { spec: ', loadBalancerIP: 192.0.2.77' })],
+  ])('a Service %s is not told to request another pool', async (_, why, web) => {
+    const { explanation, text } = await explained(LAN + poolYaml('manual', '192.0.2.140/30', ', autoAssign: false') + web)
+    expect(explanation.decision.no?.why).toBe(why)
+    expect(text).toMatch(/manual +NotAutoAssign +- +-\n/)
+  })
+
   test('a stand-in is named with the node that keeps the traffic', async () => {
     const held = { address: '192.0.2.128', owner: 'n2', since: AT, because: 'StandsIn', member: 'n1', standsInFor: 'n1' }
     const candidates = { items: [{ node: 'n1', rank: 1, standing: 'NoSpeaker' }], more: 0 }
     const { text } = await explained(LAN + WITH_ADDRESS, {}, [said('n2', 'n2', { addresses: [held], candidates })])
     expect(text).toContain('traffic stays on n1: n2 answers ARP for it while its speaker restarts')
     expect(text).toMatch(/n1 +NoSpeaker +wait: its speaker restarts\n/)
+  })
+
+  test('a stand-in is named too if only its ServiceL2Status can be read', async () => {
+    const connection = await testCluster(LAN + NODES + WITH_ADDRESS + endpointsYaml('web', 'n2'))
+    const announced = new Map([['shop/web', [{ node: 'n1', interfaces: ['eth0'], lastMove: 'StandsIn n2', standsInFor: 'n2' }]]])
+    Object.defineProperty(connection.facts, 'announced', { value: announced })
+    const text = renderExplanation(await explainService('shop/web', connection, AT), PLAIN)
+    expect(text).toContain('traffic stays on n2: n1 answers ARP for it while its speaker restarts')
+    expect(text).toMatch(/n2 +NoSpeaker +wait: its speaker restarts\n/)
+  })
+
+  test('the candidates stand in the order of a takeover, and a lost node is none although gossip still has it', async () => {
+    const standings = ['Returning', 'Cordoned', 'Owner', 'NotOwner']
+    const candidates = { items: standings.map((standing, i) => ({ node: `n${i + 1}`, rank: i + 1, standing })), more: 0 }
+    const [reply, lost] = [said('n3', 'n3', { candidates }), [{ node: 'n1', since: AT }]]
+    const { answer } = toStateReply(reply)
+    const state = { from: 'n3', answer: { status: 200, body: { ...('body' in answer ? Object(answer.body) : {}), lost } } }
+    const ask = async (path: string) => [path === '/state' ? state : reply]
+    const { explanation } = await explained(LAN + NODES + nodeYaml('n4') + WITH_ADDRESS, { ask })
+    expect(explanation.announcement.candidates.map(({ node, standing }) => `${node} ${standing}`)).toEqual([
+      'n3 Owner',
+      'n4 NotOwner',
+      'n2 Cordoned',
+      'n1 NoSpeaker',
+    ])
   })
 
   test('kinds and fields of a folder that no program reads are among the notes', async () => {
@@ -217,12 +280,17 @@ Announcement, computed at 2026-05-01T10:00:00.000Z: no speaker answered
     const elsewhere = { addresses: [{ ...at, owner: 'n1', because: 'Vacant', member: null }], interfaces: ['eth1'] }
     const both = await explained(LAN + NODES + WITH_ADDRESS, {}, [onLan, said('n1', 'n1', elsewhere)])
     expect(both.text).toContain(`
-  n2 has announced 192.0.2.128 on eth0 with ARP for 90s, since n1 was lost
   n1 has announced 192.0.2.128 on eth1 with ARP for 90s
+  n2 has announced 192.0.2.128 on eth0 with ARP for 90s, since n1 was lost
 `)
     expect(both.text).not.toContain('sees it otherwise')
-    const one = await explained(LAN + NODES + WITH_ADDRESS, {}, [onLan])
-    expect(one.text).toContain('  n1 announces 192.0.2.128 on eth1 with ARP\n')
+    const connection = await openCluster(LAN + NODES + WITH_ADDRESS, {}, [onLan])
+    Object.defineProperty(connection.facts, 'announced', {
+      value: new Map([['shop/web', [{ node: 'n1', interfaces: ['eth1'] }]]]),
+    })
+    expect(renderExplanation(await explainService('shop/web', connection, AT), PLAIN)).toContain(
+      '  n1 announces 192.0.2.128 on eth1 with ARP\n',
+    )
   })
 
   test.each([
@@ -249,18 +317,18 @@ Announcement, computed at 2026-05-01T10:00:00.000Z: no speaker answered
     ]
     const ask = async (owner: string | null) => {
       const candidates = { items: [{ node: 'n9', rank: 1, standing: 'NoSpeaker' }], more: 0 }
-      const connection = await testCluster(LAN + NODES + WITH_ADDRESS, {}, [said('n3', owner, { candidates })])
+      const connection = await openCluster(LAN + NODES + WITH_ADDRESS, {}, [said('n3', owner, { candidates })])
       const facts = { ...connection.facts, services: connection.facts.services, announced: new Map([['shop/web', reports]]) }
       return renderExplanation(await explainService('shop/web', { ...connection, facts }, AT), PLAIN)
     }
-    expect(await ask('n2')).toContain('\n  n2 has announced 192.0.2.128 on eth0 with ARP for 90s, since n1 was lost\n')
-    expect(await ask('n2')).not.toContain('n9 says')
+    expect(await ask('n2')).toContain('\n  n2 announces 192.0.2.128 on eth0 with ARP, since n1 was lost\n')
+    expect(await ask('n2')).not.toContain('n9 announces')
     expect(await ask(null)).toContain('\n  n2 announces 192.0.2.128 on eth0 with ARP, since n1 was lost\n')
   })
 
   test('after a power loss it names the owner that `owners` names, and not the dead node with its status', async () => {
     const announced = new Map([['shop/web', ['n1', 'n2'].map((node) => ({ node, interfaces: ['eth0'] }))]])
-    const connection = await testCluster(LAN + NODES + WITH_ADDRESS, {}, [said('n2', 'n2')])
+    const connection = await openCluster(LAN + NODES + WITH_ADDRESS, {}, [said('n2', 'n2')])
     const facts = { ...connection.facts, services: connection.facts.services, announced }
     const { announcement } = await explainService('shop/web', { ...connection, facts }, AT)
     expect(announcement).toMatchObject({ owners: [{ node: 'n2' }], notes: [] })

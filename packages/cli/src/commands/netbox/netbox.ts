@@ -1,9 +1,8 @@
 /** `clarion netbox` reads its options, runs one sync with NetBox (a "pass"), and prints the result. */
-import { readFile } from 'node:fs/promises'
 import { connectClient } from '@clarion/diagnosis'
 import type { Conflict } from '@clarion/netbox'
 import { netBoxClient, type PassOptions, type PassResult, runPass, sendOverHttp } from '@clarion/netbox'
-import { CommandRefused, decodeText, FlagRefused } from '@clarion/program'
+import { CommandRefused, FlagRefused, readText } from '@clarion/program'
 import type { CommonOptions } from '../../options.ts'
 import { table } from '../../output/table.ts'
 import { CLUSTER_ID_LENGTH, openPassCluster } from './pass-cluster.ts'
@@ -59,7 +58,7 @@ async function readCaCertificates({ caFile }: NetBoxOptions): Promise<string | u
 
 /** An error names the option instead of the path, because a user may have passed the token itself as the path. */
 async function readOptionFile(option: string, path: string): Promise<string> {
-  return readFile(path).then(decodeText, (error: NodeJS.ErrnoException) => {
+  return readText(path).catch((error: NodeJS.ErrnoException) => {
     throw new CommandRefused(`The file of ${option} cannot be read: ${error.code}.`)
   })
 }

@@ -9,7 +9,7 @@ import type { Reason } from '@clarion/diagnosis'
 import { BITS, type Cidr, cidrContains, cidrOf, type Ip } from '@clarion/inet'
 import { BGP_KINDS } from '@clarion/kinds'
 import type { ComparisonOptions } from './comparison-options.ts'
-import { type Announced, type ConfigInForce, electorOn } from './elector.ts'
+import { type Announced, type ConfigInForce, electorOn, findReportedOwner } from './elector.ts'
 
 /** A Service's announcement before and after the change. A side is undefined if it lacks the Service or a valid configuration. */
 export type AnnouncedPair = readonly [was: Announced | undefined, will: Announced | undefined]
@@ -37,8 +37,9 @@ export function compareAnnouncements(
   const electAfter = configAfter && electorOn(after, configAfter, options)
   const pairs = new Map<ServiceKey, AnnouncedPair>()
   for (const key of after.services.keys()) {
-    const was = before?.services.has(key) ? electBefore?.(key) : undefined
-    const will = electAfter?.(key)
+    const was = before?.services.has(key) ? electBefore?.(key, findReportedOwner(before, key)) : undefined
+    const keepsAddress = before?.services.get(key)?.ips[0] === after.services.get(key)?.ips[0]
+    const will = electAfter?.(key, (keepsAddress && was?.node) || undefined)
     // Invalid BGP objects are the cause of this. The elector would blame a missing advertisement or peer.
     const migrationEndsRoutes = isMigration && was?.routed && will !== undefined && !isAnnounced(will)
     pairs.set(key, [was, migrationEndsRoutes ? { ...will, no: BGP_REFUSED } : will])

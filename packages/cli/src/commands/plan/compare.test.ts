@@ -24,6 +24,7 @@ const OPTIONS = {
   lbClass: undefined,
   ignoreExcludeLB: false,
   unread: new Map(),
+  now: 0, // No Service is older than an hour.
 }
 
 const planned = async (live: string, folder: string, prune = false) => {
@@ -120,7 +121,7 @@ The addresses of these Services depend on the order of events: shop/next
     expect(report.changes).toMatchObject([
       { service: 'shop/web', change: 'Held', problem: 'LosesAddress', no: { why: 'MassReleaseHeld', remedy: inOther } },
     ])
-    expect(report.hold).toContain('1 of 1 Services would lose their addresses at once')
+    expect(report.hold).toContain('1 of 1 Services would lose their addresses')
   })
 
   test('a deleted advertisement, or one that selects no node, ends the announcement', async () => {
@@ -136,6 +137,22 @@ The addresses of these Services depend on the order of events: shop/next
     expect((await planned(LIVE, other)).changes).toMatchObject([
       { change: 'Handed', node: { from: 'n2', to: 'n1' }, problem: null },
     ])
+  })
+
+  test('the address stays on its node when one that ranks better becomes eligible, unless the speakers fail back by the hash', async () => {
+    const onN1 = advertisementYaml('all', 'nodeSelectors: [{matchLabels: {kubernetes.io/hostname: n1}}]')
+    const [{ facts }, edit] = await Promise.all([testCluster(LAN + onN1 + NODES + WEB), testCluster(ALL)])
+    const after = overlay(facts, edit.facts, false)
+    const byHash = { ...OPTIONS, movePolicy: { failback: 'ByHash', movesOnCordon: false } } as const
+    expect(compareClusters(facts, after, OPTIONS).changes).toMatchObject([{ change: 'Widened', node: { from: 'n1', to: 'n1' } }])
+    expect(compareClusters(facts, after, byHash).changes).toMatchObject([{ change: 'Handed', node: { from: 'n1', to: 'n2' } }])
+  })
+
+  test('the node that reports the address counts, and not the first one by the hash', async () => {
+    const onN1 = advertisementYaml('all', 'nodeSelectors: [{matchLabels: {kubernetes.io/hostname: n1}}]')
+    const [cluster, edit] = await Promise.all([testCluster(LIVE), testCluster(onN1)])
+    const facts = { ...cluster.facts, announced: new Map([['shop/web', [{ node: 'n1', interfaces: ['eth0'] }]]]) }
+    expect(compareClusters(facts, overlay(facts, edit.facts, false), OPTIONS).changes).toEqual([])
   })
 
   const ON_N2 = 'nodeSelectors: [{matchLabels: {kubernetes.io/hostname: n2}}]'

@@ -4,12 +4,15 @@ import type { ClusterFacts } from '@clarion/cluster'
 import {
   type Announcement,
   announce,
+  answers,
   believedHealth,
   bgpWords,
   type Configuration,
   coverage,
+  DEFAULT_MOVE_POLICY,
   expectedOwner,
   type HealthByNode,
+  type MovePolicy,
   poolOfAll,
   routeService,
   type ServiceKey,
@@ -34,6 +37,8 @@ export interface Announced {
 export interface ElectorOptions {
   readonly lbClass: string | undefined
   readonly ignoreExcludeLB: boolean
+  /** When the speakers move an address from a node that serves it. */
+  readonly movePolicy?: MovePolicy
 }
 
 /** The configuration that the speakers use. Unless `knowsPeers`, each BGPAdvertisement is assumed to reach a peer. */
@@ -42,7 +47,12 @@ export interface ConfigInForce {
   readonly knowsPeers: boolean
 }
 
-export type Elector = (key: ServiceKey) => Announced
+/** `owner` is the node that has the Service's address so far, if any. As a rule, it keeps it. */
+export type Elector = (key: ServiceKey, owner?: string | undefined) => Announced
+
+/** Returns the node that reports that it answers for the Service. */
+export const findReportedOwner = ({ announced }: ClusterFacts, key: ServiceKey): string | undefined =>
+  announced.get(key)?.find(answers)?.node
 
 type Facts = Parameters<typeof announce>[0]
 
@@ -52,9 +62,10 @@ export function electorOn(cluster: ClusterFacts, { config, knowsPeers }: ConfigI
   const speakerNodes = new Set([...cluster.speakers.values()].map(({ node }) => node))
   // The nodes whose speakers report a failed health check. They may rank last in the election.
   const health = believedHealth(cluster)
-  return (key) => {
+  return (key, owner) => {
+    const present = owner === undefined ? undefined : { owner, policy: options.movePolicy ?? DEFAULT_MOVE_POLICY }
     const announcement = announce(facts, key, rank)
-    const { node, no: lanRefusal } = electOnLan(facts, announcement, speakerNodes, health)
+    const { node, no: lanRefusal } = electOnLan(facts, announcement, speakerNodes, health, present)
     const onLan = { node, advertisements: 'why' in announcement ? [] : announcement.advertisements }
     if (!hasBgpAdvertisement(facts, key)) return { ...onLan, routed: false, no: lanRefusal }
     const why = knowsPeers ? whyNotRouted(facts, key) : undefined
@@ -74,16 +85,15 @@ function electOnLan(
   announcement: ReturnType<typeof announce>,
   speakerNodes: ReadonlySet<string>,
   health: HealthByNode,
+  present: Parameters<typeof expectedOwner>[3],
 ): Pick<Announced, 'node' | 'no'> {
   const refusal = unanswered(announcement, speakerNodes) ?? null
   if ('why' in announcement) return { node: null, no: refusal }
   if (facts.nodes.size === 0) return { node: null, no: null }
   // The plan names every case of "no node is eligible" NoCandidate. The message and the fix keep the specific cause.
   if (announcement.candidates.length === 0) return { node: null, no: refusal && { ...refusal, why: 'NoCandidate' } }
-  return {
-    node: expectedOwner(announcement, speakerNodes.size === 0 ? new Set(announcement.candidates) : speakerNodes, health) ?? null,
-    no: null,
-  }
+  const alive = speakerNodes.size === 0 ? new Set(announcement.candidates) : speakerNodes
+  return { node: expectedOwner(announcement, alive, health, present) ?? null, no: null }
 }
 
 function hasBgpAdvertisement({ services, config }: Facts, key: ServiceKey): boolean {

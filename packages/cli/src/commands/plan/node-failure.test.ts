@@ -194,7 +194,7 @@ describe('the worst loss of a node', () => {
     ['MetalLB on n1', { spec: LOCAL, metallb: ['n1'] }, 'BackAfterGossip', 7, /speakers/],
     ['MetalLB on n2', { spec: LOCAL, metallb: ['n2'] }, 'BackAfterGossip', 7, /speakers/],
     ['no pod', { pods: [] }, 'NotAnnounced', 0, null],
-    ['BGP', byBgp(''), 'BackAfterHoldTime', 90, /bfdProfile/],
+    ['BGP', byBgp(''), 'BackAfterHoldTime', 30, /bfdProfile/],
     ['BGP and the policy Cluster', { ...byBgp(', bfdProfile: fast'), spec: '' }, 'ShareFailsUntilNoticed', 50, /Local/],
     [
       'an aggregate, which would draw traffic to nodes without a pod',

@@ -44,7 +44,6 @@ describe('-f', () => {
   test.each([
     ['UTF-16, as PowerShell writes it', (text: string) => Buffer.from(`\ufeff${text}`, 'utf16le')],
     ['UTF-16 of the other order', (text: string) => Buffer.from(`\ufeff${text}`, 'utf16le').swap16()],
-    ['UTF-16 without a mark', (text: string) => Buffer.from(text, 'utf16le')],
     ['UTF-8 with a mark', (text: string) => Buffer.from(`\ufeff${text}`)],
     ['line ends of Windows', (text: string) => Buffer.from(text.replaceAll('\n', '\r\n'))],
   ])('accepts %s', async (_, encode) => {

@@ -23,11 +23,13 @@ export interface PlanReport {
   /** The number of Services that are not affected. */
   readonly unchanged: number
   /**
-   * Set if so many Services would lose their addresses that the controller would release none until the operator confirms. It is
+   * Set if the controller would hold the loss of addresses until the operator confirms. It is
    * the controller's message about that. It stays null if there are no pools before or after, or if the controller waits already
    * and only unrelated Services are edited.
    */
   readonly hold: string | null
+  /** The token that confirms the `hold`. It is missing if the token depends on the order in which the edits take effect. */
+  readonly holdToken?: string
   /**
    * Set if `hold` is not predicted, but the controller would wait for a confirmation if the edits reached it in another order.
    */

@@ -21,9 +21,12 @@ export async function inspectAgain(survey: Survey, options: CommonOptions): Prom
   const installation = connection.client && (await locateInstallation(connection.client, locateOptions)).installation
   const lostNodes = listLost(speakers.nodes)
   const { ask } = reachPorts(() => connection.speakers().filter(({ from }) => !lostNodes.includes(from)))
+  const { states, silent } = readStates(await ask('/state'))
+  // If no speaker answers, the faults in their last answers stay on the page, because silence is no recovery.
+  const lastStates = states.length === 0 && silent.length > 0 ? (survey.inspection?.states ?? []) : states
   return inspectCluster(
     { ...survey, connection: { ...connection, ...(installation && { installation }) } },
-    readStates(await ask('/state')),
+    { states: lastStates, silent },
   )
 }
 

@@ -3,6 +3,7 @@ import { type ConfigItem, type ConfigLists, NO_LISTS, readConfigItem, withItem }
 import { describe, expect, test } from '@jest/globals'
 import fc from 'fast-check'
 import { cidrs, claim, service } from '../../../../core/src/allocate/testing/views.ts'
+import { sha256 } from '../../context.ts'
 import { admit, type ClusterState, kindsToList, type Proposal } from './admit.ts'
 
 const HOME = 'metallb-system'
@@ -32,6 +33,8 @@ const allocatorOf = (views: readonly ServiceView[]) => ({
     nodes: new Map(),
   },
   lbClass: undefined,
+  namespace: HOME,
+  hash: sha256,
   now: 0,
 })
 const context = (lists: ConfigLists, more: Partial<ClusterState> = {}): ClusterState => ({
@@ -180,13 +183,21 @@ describe('a change of a pool in use', () => {
   test.each([
     ['192.0.2.1-192.0.2.9', ['IPAddressPool/web: for shop/a the address is replaced by another one']],
     ['192.0.2.1-192.0.2.4', ['IPAddressPool/web: for shop/a the address is released, and there is no other one']],
-    [
-      '198.51.100.0/24',
-      [expect.stringMatching(/for shop\/a, shop\/b, shop\/c and 2 more the controller holds back a mass release/)],
-    ],
+    ['198.51.100.0/24', [expect.stringMatching(/for shop\/a, shop\/b, shop\/c and 2 more the address is replaced/)]],
     ['192.0.2.0/24', []],
   ])('to %s names what the planner decides', (addresses, warnings) => {
     expect(warn(update(WEB, pool('web', addresses)))).toEqual(warnings)
+  })
+
+  test('that takes the IP of an established Service names the command that confirms it, also at a second correction', () => {
+    const allocator = allocatorOf([service({ name: 'a', ips: ['192.0.2.0'], created: -86_400_000 })])
+    const [first, second] = [pool('web', '198.51.100.0/24'), pool('web', '203.0.113.0/24')]
+    const command = expect.stringMatching(/run: kubectl annotate namespace \S+ clarion.dev\/confirm-release=\w{8} --overwrite$/)
+    expect(admit(update(WEB, first), context(listsOf(WEB), { allocator })).warnings).toEqual([
+      expect.stringContaining('for shop/a the address would be lost, so the controller holds this change'),
+      command,
+    ])
+    expect(admit(update(first, second), context(listsOf(first), { allocator })).warnings).toEqual([command])
   })
 
   test('that renames it warns only of Services that request the old name', () => {

@@ -1,4 +1,4 @@
-/** Why a controller writes less: a mass release is held, another allocator writes, or some objects could not be read. */
+/** Why a controller writes less: a release is held, another allocator writes, or some objects could not be read. */
 import type { AddressIndex } from '../../addresses/address-index.ts'
 import type { Withheld } from '../../addresses/decision.ts'
 import type { Intent } from '../plan.ts'
@@ -17,7 +17,7 @@ export class Guarding {
       lbClass: undefined,
       // No ten seconds pass in a history: delayed releases happen at once (evaluate-losses.test.ts has the delay).
       lossContext: () => ({ confirmedToken: facts.confirmed, now: clock?.() ?? 0, hash: sum, delayMs: 0 }),
-      wallNow: () => 0,
+      wallNow: () => 3_600_001, // Only the Services that were created at 0 are older than an hour.
       onEvaluated: (now, before) => now.releaseHold?.token !== before.releaseHold?.token && changed(),
     })
   }

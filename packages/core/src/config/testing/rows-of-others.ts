@@ -1,7 +1,7 @@
 import { ip } from '../../../../inet/src/testing/addresses.ts'
 import { cidrs } from '../../allocate/testing/views.ts'
 import type { FaultRow } from './fault-row.ts'
-import { advertisementObject, bgpAdvertisementObject, communityObject, poolObject, profileObject } from './objects.ts'
+import { advertisementObject, bgpAdvertisementObject, communityObject, peerObject, poolObject, profileObject } from './objects.ts'
 
 const pools = [poolObject('web', ['10.0.0.0/24'])]
 const x = (interfaces: readonly string[]) => ({ pools, l2Advertisements: [advertisementObject('x', { interfaces })] })
@@ -70,6 +70,14 @@ export const ROWS_OF_OTHERS: readonly FaultRow[] = [
       ['2001:db8::1:7/128', '2001:db8::1:8/128'].map((address) => [address, { labels: new Map(), networks: cidrs(address) }]),
     ),
     found: ['AddressOfNode IPAddressPool/six spec.addresses 2001:db8::'],
+  },
+  {
+    when: 'a pool with the address of a BGP router',
+    written: {
+      pools: [poolObject('web', ['192.0.2.0/24'])],
+      peers: [peerObject('tor', { peerAddress: '192.0.2.1' })],
+    },
+    found: ['AddressOfPeer IPAddressPool/web spec.addresses 192.0.2.1'],
   },
   {
     when: 'externalIPs in a pool: only the one that another Service has is named',

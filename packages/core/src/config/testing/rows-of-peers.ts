@@ -244,7 +244,7 @@ export const ROWS_OF_PEERS: readonly FaultRow[] = [
     found: ['PeerTwice BGPPeer/b metadata.annotations[clarion.dev/default-gateway] gateway-ipv4'],
   },
   {
-    when: 'two gateways with one placeholder, which 0.4 refuses',
+    when: 'two gateways with one placeholder',
     written: { peers: [gatewayObject('a', 'ipv4'), gatewayObject('b', 'ipv6', { interface: 'gateway-ipv4' })] },
     found: ['PeerTwice BGPPeer/b metadata.name gateway-ipv4'],
   },

@@ -54,7 +54,10 @@ export class PlainPool {
   }
 
   lowestUsedByCluster(family: Family): Ip | undefined {
-    return this.#view.usedByCluster && this.#lowest(family, (address) => this.isUsedByCluster(address))
+    return (
+      this.#view.usedByCluster &&
+      this.#lowest(family, (address) => this.isUsedByCluster(address) && !this.#view.nodeIps?.has(address))
+    )
   }
 
   isUsedByCluster(address: Ip): boolean {

@@ -9,12 +9,12 @@ import { whyUnchecked } from '../../cluster/decide.ts'
 import type { Evidence } from '../../evidence/evidence.ts'
 import { hasOtherAnnouncer } from '../../evidence/survey.ts'
 import { describeHeldRelease } from '../../reports/address-words.ts'
-import { remedyFor } from '../../reports/remedies.ts'
+import { KEEP_DELAYED_IP, remedyFor } from '../../reports/remedies.ts'
 import { type Finding, note, problem, skipped, warning } from '../finding.ts'
 
 const FAULTS_PAGE = 'docs/reference/configuration-faults.md'
 
-/** Finds the Services that a mass release would strip of their IPs. The controller holds it until an operator confirms it. */
+/** Finds the Services that an edit would strip of their IPs. The controller holds that until an operator confirms it. */
 export function findHeldRelease({ connection, allocation: { isBlind, releaseHold, config } }: Evidence): readonly Finding[] {
   if (isBlind || releaseHold === undefined || config === undefined) return []
   const words = describeHeldRelease(releaseHold, connection.namespace)
@@ -24,6 +24,17 @@ export function findHeldRelease({ connection, allocation: { isBlind, releaseHold
     is: 'service',
     state: 'release held',
     ...words,
+  }))
+}
+
+/** Finds the Services that lose an IP when the release delay ends. Only the controller knows when that is, so its condition is quoted. */
+export function findDelayedRelease({ allocation: { isBlind, delayed } }: Evidence): readonly Finding[] {
+  return Array.from(isBlind ? [] : delayed, ([name, message]) => ({
+    ...problem(message, KEEP_DELAYED_IP),
+    name,
+    is: 'service',
+    state: 'release delayed',
+    why: 'PoolJustGone',
   }))
 }
 

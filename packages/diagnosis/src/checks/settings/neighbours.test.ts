@@ -176,8 +176,8 @@ describe('Cilium', () => {
     const announcedCondition = { status: 'False', reason: 'NoSpeakerAnnounces', message: '' }
     Object.assign(known.connection.facts.services.get('shop/web') ?? {}, { announcedCondition })
     const { decision, announcement } = await explainService('shop/web', known.connection, AT, { known })
-    expect([decision.lost, announcement.no]).toMatchObject([
-      { why: 'OutsideEveryPool', remedy: CILIUM_IPAM.remedy },
+    expect([decision.no, announcement.no]).toMatchObject([
+      { why: 'MassReleaseHeld' },
       { why: 'IPNotAllowed', remedy: CILIUM_IPAM.remedy },
     ])
   })

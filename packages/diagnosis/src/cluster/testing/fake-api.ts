@@ -20,8 +20,8 @@ const refuse = (code: keyof typeof REASONS): Reply => [
 ]
 const nameOf = (object: unknown) => textAt(object, 'metadata', 'name')
 const pluralOf = ({ kind }: PlainObject) => `${String(kind).toLowerCase().replace(/y$/, 'ie').replace(/s$/, 'se')}s`
-const isInGroup = ({ apiVersion }: PlainObject, group = 'v1') =>
-  apiVersion === undefined || String(apiVersion).split('/')[0] === group
+const groupOf = ({ apiVersion }: PlainObject) => String(apiVersion).split('/')[0]
+const isInGroup = (object: PlainObject, group = 'v1') => object.apiVersion === undefined || groupOf(object) === group
 
 function isSelected(object: PlainObject, query: URLSearchParams): boolean {
   const labels = new Map(Object.entries(at(object, 'metadata', 'labels') ?? {}))
@@ -53,6 +53,7 @@ export class FakeApi {
   answer({ method, path, body = {} }: ApiRequest): Reply {
     const { pathname, searchParams: query } = new URL(path, 'http://server')
     if (pathname === '/version') return [200, { gitVersion: 'v1.34.0' }]
+    if (pathname === '/apis') return [200, { groups: [...this.#objects].map((one) => ({ name: groupOf(one) })) }]
     const [, group, namespace, plural, name, part] = PATH.exec(pathname) ?? []
     const ofGroup = [...this.#objects].filter((one) => isInGroup(one, group))
     if (plural === undefined) return [200, { versions: [], resources: ofGroup.map(({ kind }) => ({ kind })) }]

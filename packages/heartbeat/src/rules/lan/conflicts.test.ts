@@ -80,7 +80,7 @@ describe('is announced at once and checked afterwards:', () => {
       (on) => Object.assign(on, { knowsSpeakers: false }).add([VIP]),
     ],
   ])('%s', (_, given) => {
-    const on = stage('yield', [])
+    const on = stage('warn', [])
     given(on)
     const checked = `${on.now + 5_000} probe 1`
     expect([on.take(VIP), on.pass(60_000)]).toEqual([true, [checked]])
@@ -89,6 +89,11 @@ describe('is announced at once and checked afterwards:', () => {
     const on = stage()
     on.add([VIP])
     expect(on.take(VIP, { mayBeNew: false })).toBe(true)
+  })
+  test('but not an address that existed when this speaker started, if its pool yields', () => {
+    const on = stage('yield')
+    on.add([VIP], OLD)
+    expect([on.take(VIP), timesOf(on.pass(9_000), 'announce'), on.stateOf(VIP)]).toEqual([false, [], 'AddressConflict'])
   })
   test('but not an address that another Service had', () => {
     const on = stage()
@@ -129,8 +134,8 @@ describe('another machine answers', () => {
   })
   test('yield: an announced address is withdrawn', () => {
     const on = stage('yield')
-    on.add([VIP], OLD)
-    expect([on.take(VIP), on.pass(9_000)]).toEqual([true, ['5000 probe 1', `5200 withdraw ${VIP}`]])
+    on.add([VIP])
+    expect([on.take(VIP, { mayBeNew: false }), on.pass(9_000)]).toEqual([true, ['5000 probe 1', `5200 withdraw ${VIP}`]])
   })
   test('yield: the next owner learns of it, and checks the LAN before it announces', () => {
     const [linkOwner, next] = [stage('yield'), stage('yield')]

@@ -95,6 +95,15 @@ describe('a login plugin', () => {
     expect(await credentials.read()).toMatchObject({ headers: {}, tls: { cert: 'cert', key: 'key' } })
   })
 
+  test.each([
+    ['token: t', { authorization: 'Bearer t' }],
+    ['tokenFile: token', { authorization: 'Bearer of-a-file' }],
+    ['client-certificate: cert, client-key: key', {}],
+  ])('is not started for a user with %s', async (own, headers) => {
+    await gives({ token: 'of-the-plugin' })
+    expect((await of(`${own}, ${exec()}`).read()).headers).toEqual(headers)
+  })
+
   /** `secondsOfStarts` sends a request each second, which the server refuses. */
   async function countStarts(script: string) {
     const file = join(folder, 'starts')

@@ -141,7 +141,7 @@ export class SimApiCluster {
     let isKilled = false
     void cluster.synced.then(async () => {
       const { clock, random, log } = host
-      const formerConfig = await findFormerConfig({ cluster, clock, log })
+      const formerConfig = await findFormerConfig({ cluster, clock, log, adoptLate: (copy) => speaker?.adoptFormer(copy) })
       if (!isKilled) speaker = startSpeaker({ ...commandLine, ...sockets, cluster, formerConfig, clock, random, log })
     })
     return {

@@ -1,13 +1,19 @@
 /**
- * Remembers the latest moves of addresses and the lost nodes, for `/owners`. It is built from the worker's reports, and lost in a restart.
+ * Remembers the latest moves of addresses, for `/owners`. It is built from the worker's reports, and lost in a restart.
  *
- * A link owner is the node that answers for an address on one LAN. A stand-in answers with the MAC of a node whose speaker is absent.
+ * A move means that the traffic of clients goes to another node. So these changes of the owner are no moves:
+ * - A stand-in begins or ends. It answers with the MAC of a node whose speaker is absent, and the traffic stays there.
+ * - The owner changes only on a link without clients (client-links.ts).
+ * - This node takes the address while it is cut off, and gives it up when the cut ends (doubtful-takeovers.ts).
  */
 import type { Ip } from '@clarion/inet'
 import type { Because, FromWorker, OwnerChange } from '../../protocol.ts'
+import type { Observed } from '../l2/observed.ts'
+import { areInElection, listClientLinks } from './client-links.ts'
+import { DoubtfulTakeovers, type MoveNews } from './doubtful-takeovers.ts'
+import type { KeptMove } from './kept-move.ts'
 
 export const MAX_MOVES = 5_000
-const MAX_LOST = 1_000
 /** If an address had no owner for longer than this, its next owner counts as a new announcement, and not as a move. */
 const LONGEST_VACANCY_MS = 30_000
 /**
@@ -16,7 +22,8 @@ const LONGEST_VACANCY_MS = 30_000
  */
 const PLACED_WITHIN_MS = 5_000
 /**
- * For this long after the start, no address counts as newly created, because every address looks new to a speaker that has just started.
+ * For this long after the start, or the return of a carrier, no address counts as newly created. Every address looks new to a speaker
+ * that has just begun to listen.
  */
 const LEARNS_ADDRESSES_WITHIN_MS = 10_000
 /** With these reasons, the field `member` of an OwnerChange names the former link owner. */
@@ -29,139 +36,177 @@ const NAMES_LINK_OWNER: ReadonlySet<Because> = new Set([
   'BetterCandidate',
 ])
 
-/**
- * One move of an address between nodes. `at` is in milliseconds since the epoch, and `outageMs` is null unless this node has measured it.
- */
-export interface KeptMove {
-  readonly address: Ip
-  readonly service: string
-  readonly from: string
-  readonly to: string
-  readonly at: number
-  readonly because: Because
-  outageMs: number | null
+/** Who answers the clients of an address, the node to which that sends them, and this node's link to their LAN. */
+interface Traffic {
+  readonly answering: string | undefined
+  readonly node: string | undefined
+  readonly link: string
+}
+
+export interface HistoryOptions {
+  readonly node: string
+  readonly wallNow: () => number
+  /** It must have got each message before the history does. */
+  readonly observed: Pick<Observed, 'silent' | 'links' | 'reachesClients'>
 }
 
 export class History {
-  readonly #node: string
-  readonly #wallNow: () => number
+  readonly #options: HistoryOptions
   /** The oldest move comes first. */
-  readonly #moves: KeptMove[] = []
-  readonly #lost = new Map<string, number>()
+  #moves: KeptMove[] = []
   /**
    * The last owners of addresses that have none now, the oldest first. `#forgetVacated` relies on that order, so an address is deleted
    * before it is set again.
    */
   readonly #vacated = new Map<Ip, Pick<KeptMove, 'service' | 'from' | 'at'>>()
-  /**
-   * For each address with a stand-in, the node whose speaker is absent. That node still gets the traffic, so it counts as the owner here.
-   */
-  readonly #stoodInFor = new Map<Ip, string>()
+  /** It has only the addresses whose traffic need not go to the reported owner: with a stand-in or a lost owner, or on several LANs. */
+  readonly #traffic = new Map<Ip, Traffic>()
   /** Takeovers by this node whose outage is not known yet. The worker reports it after the first gratuitous announcement. */
   readonly #unmeasured = new Map<Ip, KeptMove>()
+  readonly #doubtful: DoubtfulTakeovers
   /** When each new address was first seen. */
   readonly #appeared = new Map<Ip, number>()
-  readonly #startedAt: number
-  #members: readonly string[] | undefined
+  #listensSince: number
+  #carriers = 0
   #since: number
 
-  constructor(node: string, wallNow: () => number) {
-    this.#node = node
-    this.#wallNow = wallNow
-    this.#startedAt = wallNow()
-    this.#since = this.#startedAt
+  constructor(options: HistoryOptions) {
+    this.#options = options
+    this.#doubtful = new DoubtfulTakeovers(options.observed)
+    this.#since = options.wallNow()
+    this.#listensSince = this.#since
   }
 
   moves = (): readonly KeptMove[] => this.#moves
   /** Returns the time since which the list of moves is complete. */
   since = (): number => this.#since
-  /** Returns the nodes that fell silent without a graceful leave, each with the time at which it was declared lost. */
-  lost = (): ReadonlyMap<string, number> => this.#lost
 
-  /** Records a message of the worker. Returns the moves that it has added, or whose `outageMs` it has filled in. */
+  /** Records a message of the worker. Returns the moves that it has added or changed. */
   take(message: FromWorker): readonly KeptMove[] {
-    if (message.type === 'owners') return this.#addMoves(message.changes)
+    if (message.type === 'owners') return this.#record(this.#noteChanges(message.changes))
     if (message.type === 'outages') return [...message.outagesMs].flatMap(([address, ms]) => this.#addOutage(address, ms) ?? [])
-    if (message.type === 'member') {
-      this.#members = message.members
-      this.#setLost(message.name, message.change === 'lost')
-    } else if (message.type === 'verdict') {
-      const { node, verdict, heardNodes } = message
-      // Once gossip no longer has the node, its message has settled whether the node left or was lost.
-      const hasLeft = this.#members?.includes(node) === false
-      if (!hasLeft) this.#setLost(node, verdict === 'lost' && !heardNodes?.includes(node))
-    } else if (message.type === 'counters') {
-      for (const node of message.counters.heardNodes ?? []) this.#lost.delete(node)
-      this.#forgetVacated()
-    }
-    return []
+    if (message.type === 'links') this.#noteCarriers(message.counting.filter(({ carrier }) => carrier).length)
+    if (message.type !== 'counters') return []
+    this.#noteReturnedOwners()
+    this.#forgetVacated()
+    return this.#record(this.#doubtful.review(this.#options.wallNow()))
   }
 
-  #setLost(node: string, isLost: boolean): void {
-    if (!isLost) this.#lost.delete(node)
-    else if (node !== this.#node && !this.#lost.has(node)) this.#lost.set(node, this.#wallNow())
-    const [oldest = ''] = this.#lost.keys()
-    if (this.#lost.size > MAX_LOST) this.#lost.delete(oldest)
+  #noteCarriers(count: number): void {
+    if (count > this.#carriers) this.#listensSince = this.#options.wallNow()
+    this.#carriers = count
   }
 
-  #addMoves(changes: readonly OwnerChange[]): readonly KeptMove[] {
-    const at = this.#wallNow()
+  #noteChanges(changes: readonly OwnerChange[]): MoveNews {
+    const at = this.#options.wallNow()
     for (const [address, seenAt] of this.#appeared) if (at - seenAt >= PLACED_WITHIN_MS) this.#appeared.delete(address)
-    const moves = changes.flatMap((change) => this.#noteChange(change, at) ?? [])
-    for (const move of moves) this.#moves.push(move)
+    const news = changes.map((change) => this.#noteChange(change, at))
+    return { added: news.flatMap(({ added }) => added), withdrawn: news.flatMap(({ withdrawn }) => withdrawn) }
+  }
+
+  #record({ added, withdrawn }: MoveNews): readonly KeptMove[] {
+    if (withdrawn.length > 0) this.#moves = this.#moves.filter(({ doubt }) => doubt !== 'Withdrawn')
+    for (const move of added) this.#moves.push(move)
     // Below the limit the count is negative, and nothing is removed.
     const dropped = this.#moves.splice(0, this.#moves.length - MAX_MOVES)
     this.#since = dropped.at(-1)?.at ?? this.#since
-    return moves
+    return [...withdrawn, ...added]
   }
 
-  /** Updates what is known about the address, and returns a move if another node takes it over. Correcting a first placement is no move. */
-  #noteChange(change: OwnerChange, at: number): KeptMove | undefined {
-    const { address, service, owner, standsInFor } = change
-    const from = this.#stoodInFor.get(address) ?? this.#findFormerOwner(change)
-    const to = standsInFor ?? owner
-    if (standsInFor === undefined) this.#stoodInFor.delete(address)
-    else this.#stoodInFor.set(address, standsInFor)
+  /** Updates what is known about the address. Returns the move that the change withdraws, and the one that it makes. */
+  #noteChange(change: OwnerChange, at: number): MoveNews {
+    const { address, service } = change
+    const { node } = this.#options
+    const former = this.#findFormerOwner(change)
+    const { node: to, link } = this.#followTraffic(change)
+    const withdrawn = to === node ? undefined : this.#doubtful.withdraw(address)
+    // The clients have never left the node from which a withdrawn move took the address.
+    const from = withdrawn?.from ?? former
 
     const isUnknown = change.before === undefined && this.#vacated.get(address)?.service !== service
-    const hasJustStarted = at - this.#startedAt < LEARNS_ADDRESSES_WITHIN_MS
-    if (isUnknown && !hasJustStarted) this.#appeared.set(address, at)
+    if (isUnknown && at - this.#listensSince >= LEARNS_ADDRESSES_WITHIN_MS) this.#appeared.set(address, at)
     this.#vacated.delete(address)
+    if (from !== to) this.#unmeasured.delete(address)
+    if (from !== undefined && to === undefined) this.#vacated.set(address, { service, from, at })
 
     const correctsFirstPlacement = change.because === 'BetterCandidate' && this.#appeared.has(address)
-    if (correctsFirstPlacement) return undefined
     // With `SpeakerBack`, a speaker takes the address from its stand-in, and the traffic has never left its node.
-    if (from === undefined || from === to || change.because === 'SpeakerBack') return undefined
+    const hasMoved = from !== undefined && to !== undefined && from !== to && change.because !== 'SpeakerBack'
+    const move = hasMoved && !correctsFirstPlacement ? this.#startMove(change, from, to, at) : undefined
+    const isCertain = move !== undefined && !(to === node && this.#doubtful.keepIfDoubtful(move, link))
+    return { added: isCertain ? [move] : [], withdrawn: withdrawn?.doubt === undefined ? [] : [withdrawn] }
+  }
 
-    this.#unmeasured.delete(address)
-    if (to === undefined) {
-      this.#vacated.set(address, { service, from, at })
-      return undefined
-    }
+  #startMove(change: OwnerChange, from: string, to: string, at: number): KeptMove {
+    const { address, service } = change
     // A node that did not take part sees only that another node has the address. If the former owner is lost, that is the reason.
-    const because = change.because === 'AnotherHolds' && this.#lost.has(from) ? 'MemberLost' : change.because
+    const because = change.because === 'AnotherHolds' && this.#isLost(from) ? 'MemberLost' : change.because
     const move: KeptMove = { address, service, from, to, at, because, outageMs: null }
     if (change.silentMs !== undefined) this.#unmeasured.set(address, move)
     return move
   }
 
+  /** Records and returns where the traffic of clients goes after the change. */
+  #followTraffic({ address, owner, standsInFor, linkOwners, link = '' }: OwnerChange): Traffic {
+    const before = this.#traffic.get(address)
+    const clientLinks = listClientLinks(address, this.#options.observed.links().counting)
+    // For an address that is followed on its clients' links already, a lack of owners there is a vacancy.
+    const usesClientLinks = (before !== undefined && clientLinks.length > 0) || areInElection(clientLinks, linkOwners)
+    const owned = clientLinks.filter(({ name }) => linkOwners?.has(name))
+    const clientLink = owned.find(({ name }) => linkOwners?.get(name) === owner) ?? owned[0]
+    const answering = usesClientLinks ? clientLink && linkOwners?.get(clientLink.name) : owner
+
+    let node = answering
+    if (answering === owner) node = standsInFor ?? owner
+    // The change names only the stand-in of `owner`, so one by another node is assumed to go on.
+    else if (answering === before?.answering) node = before?.node
+
+    // When our carrier returns, the rules give a lost node another chance, and so name it as the owner for a moment.
+    const isLost = answering !== undefined && this.#isLost(answering)
+
+    const traffic = { answering, node: isLost ? undefined : node, link: clientLink?.name ?? link }
+    if (owner !== undefined && (usesClientLinks || standsInFor !== undefined || isLost)) this.#traffic.set(address, traffic)
+    else this.#traffic.delete(address)
+    return traffic
+  }
+
   #findFormerOwner({ address, service, before, because, member }: OwnerChange): string | undefined {
-    if (before !== undefined) return before
+    const { node, answering } = this.#traffic.get(address) ?? { node: before, answering: undefined }
     const vacated = this.#vacated.get(address)
+    // After a vacancy, the worker names a lost node as the former owner. That is wrong if the node was lost before the vacancy began.
+    const lostAt = node === undefined ? undefined : this.#options.observed.silent.lost().get(node)
+    if (vacated?.service === service && lostAt !== undefined && lostAt < vacated.at) return vacated.from
+    if (node !== undefined) return node
+    // The news that a node is back can come a second after it has become the owner.
+    if (answering !== undefined && !this.#isLost(answering)) return answering
     if (vacated?.service === service) return vacated.from
     return NAMES_LINK_OWNER.has(because) ? member : undefined
+  }
+
+  #isLost(node: string): boolean {
+    return node !== this.#options.node && this.#options.observed.silent.lost().has(node)
   }
 
   #addOutage(address: Ip, ms: number): KeptMove | undefined {
     const move = this.#unmeasured.get(address)
     this.#unmeasured.delete(address)
-    if (move !== undefined) move.outageMs = Math.ceil(ms)
-    return move
+    if (move === undefined) return undefined
+    move.outageMs = Math.ceil(ms)
+    return this.#doubtful.isHeldBack(move) ? undefined : move
+  }
+
+  /** An owner that still counted as lost when it took an address has the traffic from now on, even if it is lost again. */
+  #noteReturnedOwners(): void {
+    for (const [address, { node, answering, link }] of this.#traffic) {
+      if (node !== undefined || answering === undefined || this.#isLost(answering)) continue
+      this.#traffic.set(address, { node: answering, answering, link })
+      this.#vacated.delete(address)
+    }
   }
 
   #forgetVacated(): void {
     for (const [address, { at }] of this.#vacated) {
-      if (this.#wallNow() - at < LONGEST_VACANCY_MS) return
+      if (this.#options.wallNow() - at < LONGEST_VACANCY_MS) return
       this.#vacated.delete(address)
     }
   }

@@ -8,8 +8,9 @@ import { OWNERS_PING_MS, type OwnersLine, type SpeakerSummary, STATE_VERSION } f
 import type { Ip } from '@clarion/inet'
 import type { Clock, PageAnswer } from '@clarion/program'
 import type { FromWorker } from '../../protocol.ts'
-import { describeAddress, describeLinks, type StateOptions, stamp } from '../state.ts'
-import { History, type KeptMove, MAX_MOVES } from './history.ts'
+import { describeAddress, describeLinks, listLost, type StateOptions, stamp } from '../state.ts'
+import { History, MAX_MOVES } from './history.ts'
+import type { KeptMove } from './kept-move.ts'
 
 /** Streams are limited, so that the health port keeps connections free for the kubelet's probes. */
 export const MAX_CLIENTS = 16
@@ -50,7 +51,7 @@ export class OwnersPage {
 
   constructor(options: OwnersPageOptions) {
     this.#options = options
-    this.#history = new History(options.node, options.wallNow)
+    this.#history = new History(options)
     this.#startedAt = options.clock.now()
   }
 
@@ -142,7 +143,7 @@ export class OwnersPage {
       missing: missing(),
       links: describeLinks(observed).items,
       members: members === undefined ? null : [...new Set([...members, ...(observed.heardNodes() ?? [])])],
-      lost: Array.from(this.#history.lost(), ([name, since]) => ({ node: name, since: stamp(since) })),
+      lost: listLost(node, observed),
       health: observed.health(),
       losses: observed.losses(),
       movesSince: stamp(this.#history.since()),

@@ -33,8 +33,8 @@ export type Answer =
 
 /** The order of the checks decides which reason is reported if several apply. */
 export function decideAnswer({ hasCarrier, isHeld, absentMac, hasSocket, isRejoining, withholdings }: AnswerFacts): Answer {
-  if (!hasCarrier) return { why: 'LinksCut' }
-  if (!isHeld) return { why: 'NotOwner' }
+  // The election leaves a link its addresses through a blink of the carrier, which then changes neither the answers nor the reports.
+  if (!isHeld) return { why: hasCarrier ? 'NotOwner' : 'LinksCut' }
   if (!hasSocket) return { why: 'SocketClosed' }
   if (isRejoining) return { why: 'Rejoining' }
   return withholdings[0] ?? { why: 'Answers', absentMac }

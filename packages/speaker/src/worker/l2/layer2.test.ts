@@ -487,7 +487,10 @@ test('preferred nodes answer only while every member knows of preferences', asyn
   const { fast, gossip, did, member, reports, serving } = stage()
   await serving()
   did()
-  fast.handle({ type: 'table', deltas: [{ do: 'set', entry: { ...entry(VIP, 'b', 'a'), preferred: ['a', 'b'] } }] })
+  fast.handle({
+    type: 'table',
+    deltas: [{ do: 'set', entry: { ...entry(VIP, 'b', 'a'), preferred: ['a', 'b'], scores: [10, 0] } }],
+  })
   expect([did(), reports.at(-1)]).toMatchObject([[`withdraw ${VIP}`], { msg: 'preferredNodeSelectors ignored' }])
   gossip.meta = encodeMeta({ sendsHeartbeats: false, nics: [] })
   member('update', 'b', 'alive', 'a', 'b')

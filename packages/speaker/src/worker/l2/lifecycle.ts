@@ -3,7 +3,7 @@
  *
  *     waiting ── the table is complete ──▶ joining ── a member knows us, or a deadline ──▶ serving ── SIGTERM ──▶ leaving ──▶ closed
  *
- * A node without any carrier releases all addresses at once. When a carrier returns and some members send no heartbeats, the link answers
+ * A node without any carrier releases all addresses, unless it only blinks. When a carrier returns and some members send no heartbeats, the link answers
  * nothing until gossip has rejoined. After SIGTERM the speaker announces its leave, and answers until it hears the successor of each
  * address, for at most a second.
  *

@@ -84,10 +84,8 @@ export class Owners {
     const isOwner = owner === node
     const ownFault = isOwner && !isAnswered ? findOwnFault(answers) : undefined
     const answering = allAnswers.flatMap(({ link, answer }) => (isAnswered && answer.why === 'Answers' ? link.name : []))
-    const [standsInFor] = answers.flatMap(({ link }) => {
-      if (linkOwners.get(link.name) !== owner) return []
-      return election.standsInFor(link.index, address) || []
-    })
+    const ownedLinks = answers.flatMap(({ link }) => (linkOwners.get(link.name) === owner ? link : []))
+    const standsInFor = this.#findAbsentOwner(address, ownedLinks)
     const current = { service, owner, ownFault, standsInFor, linkOwners: [...linkOwners].join(), answering: answering.join() }
 
     // A recorded cause is used up even if nothing has changed.
@@ -128,6 +126,13 @@ export class Owners {
       answer.why === 'OtherSpeakerAnswers' ||
       isInSubnet(link, address)
     return election.ownerByGossip(address) === undefined && all.some(isLan) ? all.filter(isLan) : all
+  }
+
+  /** Returns the node that the owner stands in for. A stand-in on a management network does not decide where clients' traffic goes. */
+  #findAbsentOwner(address: Ip, ownedLinks: readonly Link[]): string | undefined {
+    const inSubnet = ownedLinks.length > 1 ? ownedLinks.filter((link) => isInSubnet(link, address)) : []
+    const links = inSubnet.length > 0 ? inSubnet : ownedLinks
+    return links.flatMap((link) => this.#deps.election.standsInFor(link.index, address) || [])[0]
   }
 
   #linkOwnersOf(address: Ip, answers: readonly LinkAnswer[]): ReadonlyMap<string, string> {

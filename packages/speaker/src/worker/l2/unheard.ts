@@ -3,14 +3,13 @@
  * isolates the nodes' ports, every candidate answers for the same address. No rule can prevent that, because a split LAN looks the same,
  * so the operator must be told.
  */
-import type { TableEntry } from '@clarion/core'
-import { isInSubnet, type Link } from '@clarion/link/rules'
+import type { Link } from '@clarion/link/rules'
 import type { Clock } from '@clarion/program'
 import type { UnheardMember } from '../../protocol.ts'
 import { NO_SUBNET, subnetOf } from '../gossip/meta.ts'
 import type { Speakers } from '../gossip/speakers.ts'
 import type { Election } from './election.ts'
-import type { Links } from './links.ts'
+import { expectsClients, type Links } from './links.ts'
 import { REPORT_UNHEARD_AFTER_MS } from './timing.ts'
 
 /**
@@ -59,16 +58,7 @@ export class Unheard {
     const held = Iterator.from(election.rules.heldOn(link.index)).take(ADDRESSES_LOOKED_AT)
     const entries = [...held]
       .flatMap((address) => election.table.get(address) ?? [])
-      .filter((entry) => hasClients(link, entry, links.withHeartbeats))
+      .filter(({ address, interfaces }) => interfaces !== 'all' || expectsClients(link, address, links.withHeartbeats))
     return nodes.filter((node) => entries.some(({ candidates }) => candidates.includes(node)))
   }
-}
-
-/**
- * Whether clients may ask for the address on this link. This excludes overlay devices and Vagrant's NAT NICs, which also have the same
- * subnet on all nodes. A router may ask on any link with a gateway, unless another link has the address's subnet.
- */
-function hasClients(link: Link, { address, interfaces }: TableEntry, all: readonly Link[]): boolean {
-  if (interfaces !== 'all' || isInSubnet(link, address)) return true
-  return link.gateways.length > 0 && !all.some((other) => isInSubnet(other, address))
 }

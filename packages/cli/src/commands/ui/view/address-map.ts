@@ -4,11 +4,15 @@
  */
 import { addressesOfStretch, type PlannedAddress, type PoolPlan, type PoolView, type Stretch } from '@clarion/core'
 import { type AddressRow, describePoolUsers, describeRow, rangeText, toAddressRow } from '@clarion/diagnosis'
-import { type Cell, formatCount, type PoolRow, STATE_WORDS, type Table } from '@clarion/ui'
+import { type Cell, formatCount, type MapStretch, type PoolRow, STATE_WORDS, type Table } from '@clarion/ui'
 import { code, link, plain, soft, tabulate } from './cells.ts'
 
 export const FAMILY_NAMES = { ipv4: 'IPv4', ipv6: 'IPv6' }
 const MAX_GRID_ADDRESSES = 256
+/** Each range of a grid takes two lines, so a pool with more gets a table. */
+const MAX_GRID_RANGES = 8
+/** A stretch is split at the addresses that avoidBuggyIPs leaves out, unless it spans more than a /16. */
+const MAX_SPLIT_ADDRESSES = 65_536n
 const MAX_STRETCHES = 6
 const MAX_RANGES = 3
 
@@ -21,7 +25,8 @@ function describePool({ view: pool, ranges, counts }: PoolPlan, { hasMap }: { re
   return Array.from(counts, ([family, count]) => {
     const familyRanges = ranges.filter((range) => range.family === family)
     const stretches = hasMap ? familyRanges.flatMap((range) => range.stretches) : []
-    const isSmall = Object.values(count).reduce((sum, n) => sum + n) <= MAX_GRID_ADDRESSES
+    const size = Object.values(count).reduce((sum, n) => sum + n)
+    const isSmall = size <= MAX_GRID_ADDRESSES && familyRanges.length <= MAX_GRID_RANGES
     const teams = describePoolUsers(pool)
     const rangeTexts = familyRanges.slice(0, MAX_RANGES).map(({ written }) => written)
     if (familyRanges.length > MAX_RANGES) rangeTexts.push('…')
@@ -41,14 +46,34 @@ function describePool({ view: pool, ranges, counts }: PoolPlan, { hasMap }: { re
         cluster: Number(cluster),
         free: Number(free),
       },
-      grid: (isSmall ? stretches : []).map((stretch) => ({
-        state: stretch.state,
-        addresses: [...addressesOfStretch(stretch, pool)],
-        note: [...stretch.services, describeRow(toAddressRow({ pool, stretch }))].filter((part) => part !== '').join(', '),
+      grid: (hasMap && isSmall ? familyRanges : []).map((range) => ({
+        written: range.written,
+        stretches: range.stretches.map((stretch) => mapStretch(stretch, pool)),
       })),
       stretches: tabulateStretches(`Addresses of ${pool.name}`, pool, isSmall ? [] : joinUsed(stretches), MAX_STRETCHES),
     }
   })
+}
+
+const mapStretch = (stretch: Stretch, pool: PoolView): MapStretch => ({
+  state: stretch.state,
+  addresses: [...addressesOfStretch(stretch, pool)],
+  note: [...stretch.services, describeRow(toAddressRow({ pool, stretch }))].filter((part) => part !== '').join(', '),
+})
+
+/** Splits a stretch where avoidBuggyIPs leaves out .255 and .0, so that each part names only addresses that a Service can get. */
+function splitAtAvoided(stretch: Stretch): readonly Stretch[] {
+  const { first, last, size } = stretch
+  const spanned = last - first + 1n
+  if (size === spanned || spanned > MAX_SPLIT_ADDRESSES) return [stretch]
+  const parts: Stretch[] = []
+  // A stretch neither begins nor ends with an avoided address.
+  for (let start = first; start <= last; start = (start | 0xffn) + 2n) {
+    const lastOfBlock = (start | 0xffn) - 1n
+    const end = lastOfBlock < last ? lastOfBlock : last
+    parts.push({ ...stretch, first: start, last: end, size: end - start + 1n })
+  }
+  return parts
 }
 
 /** Neighbouring addresses in use become one stretch, with the Services of its first address. */
@@ -64,7 +89,7 @@ function joinUsed(stretches: readonly Stretch[]): readonly Stretch[] {
 }
 
 export function tabulateStretches(title: string, pool: PoolView | undefined, stretches: readonly Stretch[], max?: number): Table {
-  return tabulate(title, stretches, (stretch) => describeStretch({ pool, stretch }), max)
+  return tabulate(title, stretches.flatMap(splitAtAvoided), (stretch) => describeStretch({ pool, stretch }), max)
 }
 
 /** Returns the table row of a stretch. Used addresses link to the details that list their Services. */

@@ -4,7 +4,16 @@
  */
 
 import type { Change, ClusterFacts } from '@clarion/cluster'
-import { type AddressIndex, heldByReservation, joinFirstFew, quotaStatus, reservationStatusIn } from '@clarion/core'
+import {
+  type AddressIndex,
+  explainPools,
+  heldByReservation,
+  joinFirstFew,
+  type PoolAnswer,
+  quotaStatus,
+  reservationStatusIn,
+  type ServiceView,
+} from '@clarion/core'
 import {
   type Assignments,
   decideCluster,
@@ -16,17 +25,21 @@ import {
 } from '@clarion/diagnosis'
 import type { PoolRow, Table } from '@clarion/ui'
 import { countPool, FAMILY_NAMES } from './address-map.ts'
-import { bad, code, link, plain, soft, tabulate } from './cells.ts'
+import { bad, code, link, plain, soft } from './cells.ts'
+import { spellOut } from './spell-out.ts'
 
 export interface Allocation extends Assignments {
   /** This is undefined if the configuration is invalid, or if objects that the counts need cannot be read. */
   readonly pools: (PoolSurvey & { readonly rows: readonly PoolRow[] }) | undefined
+  /** The pools from which each pending Service waits for an address, by its key. */
+  readonly awaitedPools: ReadonlyMap<string, readonly string[]>
   readonly reservations: Table
   readonly quotas: Table
 }
 
 const ANNOUNCEMENT_CHANGES: readonly Change['kind'][] = ['endpoints', 'announced', 'readiness', 'speakers', 'sessions']
-const MAX_TABLE_ROWS = 20
+const LACKS_ROOM: readonly PoolAnswer['says'][] = ['Full', 'AddressResting', 'HasOneFamily']
+const MAX_TABLE_OBJECTS = 20
 
 export const affectsAllocation = ({ kind }: Change): boolean => !ANNOUNCEMENT_CHANGES.includes(kind)
 
@@ -36,12 +49,23 @@ export function surveyAllocation(connection: LiveConnection): Allocation {
   const { config, index } = decisions
   const assignments = listAssignments(connection, decisions)
   const pools = config === undefined || assignments.isBlind ? undefined : surveyPools(connection, [], decisions)
+  const pending = assignments.services.filter(({ ips }) => ips.length === 0)
   return {
     ...assignments,
     pools: pools && { ...pools, rows: pools.plan.pools.flatMap(countPool) },
+    awaitedPools: new Map(pending.map((service) => [service.key, listAwaitedPools(service, index)])),
     reservations: tabulateReservations(index, facts),
     quotas: tabulateQuotas(index),
   }
+}
+
+/** Returns the pool that the Service requests, or else those that would serve it if they had room. */
+function listAwaitedPools(service: ServiceView, index: AddressIndex): readonly string[] {
+  const { pool, ips } = service.request
+  const requested = pool ?? (ips[0] && index.poolAt(ips[0])?.name)
+  if (requested !== undefined) return [requested]
+  if (ips.length > 0) return []
+  return explainPools(service, index, Date.now()).flatMap(({ pool, says }) => (LACKS_ROOM.includes(says) ? pool : []))
 }
 
 function tabulateReservations(index: AddressIndex, { services }: ClusterFacts): Table {
@@ -55,14 +79,21 @@ function tabulateReservations(index: AddressIndex, { services }: ClusterFacts): 
     const purpose = mode === 'Exclude' ? 'excluded' : `for ${joinFirstFew(listReservedFor(reservation), ', ') || 'no Service'}`
     const use = heldBy === undefined ? purpose : `${purpose}; used by ${heldBy}`
     const ranges = entries.map(({ written }) => written)
-    return [link('reservation', name), code(joinFirstFew(ranges, ', ')), fault === undefined ? soft(use) : bad(fault.reason)]
+    return [
+      link('reservation', name),
+      code(joinFirstFew(ranges, ', ')),
+      fault === undefined ? soft(use) : bad(spellOut(fault.reason)),
+    ]
   })
-  return tabulateBadFirst('Reservations', rows)
+  return tabulateBadFirst(
+    'Reservations',
+    rows.map((row) => [row]),
+  )
 }
 
 /** Lists the usage of each quota. A quota that applies per namespace shows the namespace with the most addresses. */
 function tabulateQuotas({ constraints }: AddressIndex): Table {
-  const rows = constraints.quotas.flatMap((quota) => {
+  const rows = constraints.quotas.map((quota) => {
     const { used } = quotaStatus(quota, constraints.counts.usedOf(quota))
     return (['ipv4', 'ipv6'] as const).flatMap((family) => {
       const limit = quota.limit[family]
@@ -75,15 +106,13 @@ function tabulateQuotas({ constraints }: AddressIndex): Table {
       return [[plain(quota.name), count < limit ? plain(text) : bad(text), soft(scope)]]
     })
   })
+  // A quota can have a row for each family, but "and 3 more" counts quotas.
   return tabulateBadFirst('Quotas', rows)
 }
 
-function tabulateBadFirst(title: string, rows: Table['rows']): Table {
-  const isBad = (row: Table['rows'][number]) => Number(row.some(({ look }) => look === 'bad'))
-  return tabulate(
-    title,
-    rows.toSorted((a, b) => isBad(b) - isBad(a)),
-    (row) => row,
-    MAX_TABLE_ROWS,
-  )
+/** Takes the rows of each object. */
+function tabulateBadFirst(title: string, objects: readonly Table['rows'][]): Table {
+  const isBad = (rows: Table['rows']) => Number(rows.flat().some(({ look }) => look === 'bad'))
+  const shown = objects.toSorted((a, b) => isBad(b) - isBad(a)).slice(0, MAX_TABLE_OBJECTS)
+  return { title, rows: shown.flat(), more: objects.length - shown.length }
 }

@@ -10,6 +10,7 @@ import {
   type Move,
   type NodeReport,
   nameNodes,
+  nodeWithTraffic,
   type OwnerReport,
   type PeerSession,
 } from '@clarion/diagnosis'
@@ -19,6 +20,7 @@ import {
   countOf,
   formatCount,
   MAX_CARDS,
+  markAsOld,
   type NodeCard,
   type PeerRow,
   type SessionCount,
@@ -29,7 +31,7 @@ import {
 import { code, compare, link, soft, tabulate } from './cells.ts'
 import { describeMove, isFresh } from './moves.ts'
 import { listPools } from './pools.ts'
-import { nodeWithTraffic, type Survey } from './survey.ts'
+import type { Survey } from './survey.ts'
 import {
   findNodeStates,
   groupTroubles,
@@ -48,7 +50,10 @@ const MAX_ADDRESSES_ON_CARD = 12
 const CARDS_IN_ROW = 3
 const ZONE_LABEL = 'topology.kubernetes.io/zone'
 
-/** While the API server is unreachable, this returns `lastView`, marked as "not live", which the page shows in grey, below a banner. */
+/**
+ * While the API server is unreachable, this returns `lastView`, marked as "not live", which the page shows in grey, below a banner.
+ * A view gets that mark too once all speakers have stopped answering.
+ */
 export function buildView(survey: Survey, lastView: View | undefined, now: number): View {
   const { connection, allocation, speakers } = survey
   const findings = listFindings(survey)
@@ -76,10 +81,15 @@ export function buildView(survey: Survey, lastView: View | undefined, now: numbe
     quotas: allocation.quotas,
     peers: listPeers(survey),
   }
-  if (connection.whyUnreachable === undefined) return view
+  if (connection.whyUnreachable === undefined) {
+    const more = 'The nodes are shown as they were then, and the owners as the speakers have last reported them to the cluster.'
+    return speakers.silentSince === null
+      ? view
+      : markAsOld(view, { title: 'No speaker has answered since', since: speakers.silentSince, more })
+  }
   const since = new Date(connection.answeredAt ?? now).toISOString()
   const more = `${connection.whyUnreachable} The page shows the last known state.`
-  return { ...(lastView ?? view), pace: 'not live', verdict: { level: 'unknown', title: 'Not known since', since, more } }
+  return markAsOld(lastView ?? view, { title: 'Not known since', since, more })
 }
 
 /**
@@ -190,13 +200,16 @@ function listAddresses(
   })).sort((a, b) => Number(a.from === null) - Number(b.from === null) || compare(a.address, b.address))
 }
 
-const tabulateRouted = ({ speakers }: Survey): Table =>
-  tabulate(
-    'Announced only by BGP',
-    speakers.owners.filter(({ from }) => from === 'bgp'),
-    (owner) => [code(owner.address), link('service', owner.service), soft(describeCause(owner))],
-    MAX_ADDRESSES_ON_CARD,
-  )
+/** Has a row for each Service, because "and 3 more" links to the table of Services. */
+function tabulateRouted({ speakers }: Survey): Table {
+  const routed = speakers.owners.filter(({ from }) => from === 'bgp')
+  const toRow = ([service, owners]: [string, readonly OwnerReport[]]) => [
+    code(owners.map(({ address }) => address).join(', ')),
+    link('service', service),
+    soft([...new Set(owners.map(describeCause))].join(', ')),
+  ]
+  return tabulate('Announced only by BGP', [...Map.groupBy(routed, ({ service }) => service)], toRow, MAX_ADDRESSES_ON_CARD)
+}
 
 const countSessions = (sessions: readonly PeerSession[]): SessionCount => ({
   up: sessions.filter(({ state }) => state === 'Up').length,

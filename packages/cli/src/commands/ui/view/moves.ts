@@ -7,14 +7,14 @@ const FRESH_MS = 10 * 60_000
 export const isFresh = ({ at }: Move, now: number): boolean => now - Date.parse(at) < FRESH_MS
 
 export function describeMove(move: Move, now: number): MoveRow {
-  const { id, at, to, outageMs, addresses } = move
+  const { id, at, to, outageMs, isUnconfirmed, addresses } = move
   const services = [...new Set(addresses.map(({ service }) => service))]
   const others = services.length > 1 ? ` and ${countOf(services.length - 1, 'more Service')}` : ''
   return {
     id,
     at,
     what: describeCause(move),
-    to: `${services[0]}${others} went to ${nameNodes(to)}`,
+    to: `${services[0]}${others} went to ${nameNodes(to)}${isUnconfirmed ? ', if clients could reach it' : ''}`,
     outage: describeOutage(outageMs),
     isFresh: isFresh(move, now),
   }
@@ -28,6 +28,10 @@ function describeCause({ because, from, to }: Move): string {
       return `${nameNodes(from)} was lost`
     case 'HolderUnhealthy':
       return `${nameNodes(from)} was unhealthy`
+    case 'PodsTerminating':
+      return `The pods on ${nameNodes(from)} were terminating`
+    case 'StandInTimeUp':
+      return `The speaker of ${nameNodes(from)} stayed away`
     case 'MemberLeft':
       return `${nameNodes(from)} left, as planned`
     case 'BetterCandidate':

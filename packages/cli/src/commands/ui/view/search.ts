@@ -13,8 +13,8 @@ const MAX_HITS = 50
  * it.
  */
 export function findSubjects(text: string, survey: Survey): Table {
-  const query = text.trim().toLowerCase()
-  const services = findServices(query, survey)
+  const { query, port } = readSearch(text, survey)
+  const services = findServices(query, port, survey)
   const rows = [...findUnusedAddress(query, survey), ...findByName(query, survey), ...services.rows]
   const title = rows.length === 0 ? 'Nothing has this name, address or port.' : `${formatCount(rows.length)} found`
   const ranked = rows.map((row) => ({ row, rank: rankHit(row, query) })).sort((a, b) => b.rank - a.rank)
@@ -23,15 +23,36 @@ export function findSubjects(text: string, survey: Survey): Table {
   return services.rows.length > 0 ? { ...hits, rest: services.filter } : hits
 }
 
+/**
+ * Reduces what people paste to a name or an address: a URL, `192.0.2.1:80`, `[2001:db8::1]:80`, or a Service's name in the cluster's
+ * DNS, such as `web.shop.svc`.
+ */
+function readSearch(text: string, { connection }: Survey): { readonly query: string; readonly port?: string | undefined } {
+  const typed = text.trim().toLowerCase()
+  const [, authority = typed] = /^[a-z][\w+.-]*:\/\/(?:[^/@]*@)?([^/?#]+)/.exec(typed) ?? []
+  const [, ipv6, other, port] = /^(?:\[([^\]]+)\]|([^:]*\.[^:]*))(?::(\d+))?$/.exec(authority) ?? []
+  const host = ipv6 ?? other ?? authority
+  const [name, namespace] = host.split('.')
+  const key = `${namespace}/${name}`
+  return { query: connection.facts.services.has(key) ? key : host, port }
+}
+
 const contains = (text: string, query: string): boolean => query !== '' && text.includes(query)
 
 /** Returns the matching Services, and the filter that comes closest to showing them in the table of Services. */
-function findServices(query: string, survey: Survey): { readonly rows: Table['rows']; readonly filter: Partial<ServiceFilter> } {
+function findServices(
+  query: string,
+  port: string | undefined,
+  survey: Survey,
+): { readonly rows: Table['rows']; readonly filter: Partial<ServiceFilter> } {
   const ip = parseIp(query)
   const state = SERVICE_STATES.find((name) => name.toLowerCase() === query)
   const all = listServices(survey)
   const matchesAddress = (address: string) => contains(address, query) || address === ip
-  const byName = all.filter(({ view }) => contains(view.key, query) || view.ips.some(matchesAddress))
+  const named = all.filter(({ view }) => contains(view.key, query) || view.ips.some(matchesAddress))
+  // The port chooses among Services that share an IP. If none has it, all are listed, because the port may be the mistake.
+  const withPort = named.filter(({ view }) => hasPort(view, port ?? ''))
+  const byName = withPort.length > 0 ? withPort : named
   const byPort = all.filter(({ view }) => hasPort(view, query))
   const byState = all.filter((service) => service.state === state)
   const services = new Set([...byPort, ...byState, ...byName])

@@ -1,17 +1,19 @@
 /** The table of Services. It is filtered, sorted and paged here, so the page gets only the rows that it shows. */
 import type { ServiceView } from '@clarion/core'
-import { countReadyPods, joinEvidence } from '@clarion/diagnosis'
+import { countReadyPods, joinEvidence, nameSome, nodeWithTraffic } from '@clarion/diagnosis'
 import { familyOf, ipToInt } from '@clarion/inet'
 import type { Cell, Choice, Route, ServiceColumn, ServiceFilter, ServiceState, ServiceTable } from '@clarion/ui'
 import { countOf } from '@clarion/ui'
 import { bad, code, compare, link, plain, soft, tabulatePage } from './cells.ts'
-import { nodeWithTraffic, type Survey } from './survey.ts'
+import type { Survey } from './survey.ts'
 
 export interface ListedService {
   readonly view: ServiceView
   readonly state: ServiceState
   /** The pool of the Service's first address. It is empty if there is no address, or no pool has it. */
   readonly pool: string
+  /** That pool, or for a pending Service the pools for which it waits. */
+  readonly pools: readonly string[]
   /** The cell of the column "Node": the announcing node, or else the Service's state. */
   readonly owner: Cell
 }
@@ -20,17 +22,19 @@ const MAX_PORTS = 6
 const IPV6_SORT_OFFSET = 2n ** 32n
 
 export function listServices({ allocation, speakers, services, inspection }: Survey): readonly ListedService[] {
-  // The list is reversed, so that the first owner of each Service wins.
-  const owners = new Map(speakers.owners.toReversed().map((owner) => [owner.service, owner]))
+  const ownersByService = Map.groupBy(speakers.owners, ({ service }) => service)
   const toListed = (view: ServiceView, state: ServiceState, owner: Cell): ListedService => {
     const [ip] = view.ips
-    return { view, state, owner, pool: (ip && allocation.pools?.index.poolAt(ip)?.name) ?? '' }
+    const pool = (ip && allocation.pools?.index.poolAt(ip)?.name) ?? ''
+    return { view, state, owner, pool, pools: allocation.awaitedPools.get(view.key) ?? [pool] }
   }
   const listAnnounced = (view: ServiceView): ListedService => {
-    const owner = owners.get(view.key)
-    if (owner?.from === 'bgp') return toListed(view, 'announced by BGP', soft('by BGP'))
-    const node = owner && nodeWithTraffic(owner)
-    return toListed(view, 'announced by a node', node ? link('node', node) : soft('none'))
+    const owners = ownersByService.get(view.key) ?? []
+    const nodes = [...new Set(owners.flatMap((owner) => nodeWithTraffic(owner) ?? []))]
+    const isRouted = nodes.length === 0 && owners.some(({ from }) => from === 'bgp')
+    return isRouted
+      ? toListed(view, 'announced by BGP', soft('by BGP'))
+      : toListed(view, 'announced by a node', describeNodes(nodes))
   }
   const isScaledDown = ({ key }: ServiceView) => inspection?.workloads.get(key)?.is === 'scaled to zero'
   return [
@@ -41,6 +45,13 @@ export function listServices({ allocation, speakers, services, inspection }: Sur
     ),
     ...services.announced.map(listAnnounced),
   ]
+}
+
+/** Several nodes answer if the IPs of a dual-stack Service have parted, or if the speakers do not hear each other. */
+function describeNodes(nodes: readonly string[]): Cell {
+  const [node] = nodes
+  if (node === undefined) return soft('none')
+  return nodes.length === 1 ? link('node', node) : plain(nameSome(nodes))
 }
 
 export function tabulateServices(route: Route, survey: Survey): ServiceTable {
@@ -65,7 +76,7 @@ export function tabulateServices(route: Route, survey: Survey): ServiceTable {
     ...tabulatePage('Services', sorted, ({ service }) => toRow(service), route.page),
     all: all.length,
     namespaces: countValues(all.map(({ view }) => view.namespace)),
-    pools: countValues(all.map(({ pool }) => pool)),
+    pools: countValues(all.flatMap(({ pools }) => pools)),
     states: countValues(all.map(({ state }) => state)),
   }
 }
@@ -75,7 +86,7 @@ function matchesFilter({ text, namespace, inPool, state, port }: ServiceFilter):
   const wantedPort = port.trim()
   return (service) =>
     (namespace === '' || service.view.namespace === namespace) &&
-    (inPool === '' || service.pool === inPool) &&
+    (inPool === '' || service.pools.includes(inPool)) &&
     (state === '' || service.state === state) &&
     (wantedPort === '' || hasPort(service.view, wantedPort)) &&
     (service.view.key.includes(part) || service.view.ips.some((ip) => ip.includes(part)))

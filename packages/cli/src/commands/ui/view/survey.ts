@@ -2,14 +2,7 @@
  * A survey is everything that the UI knows of the cluster at one moment. The main page, the search and the details are built from
  * it.
  */
-import {
-  groupServices,
-  type Inspection,
-  type LiveConnection,
-  type OwnerReport,
-  type ServiceGroups,
-  type SpeakersReport,
-} from '@clarion/diagnosis'
+import { groupServices, type Inspection, type LiveConnection, type ServiceGroups, type SpeakersReport } from '@clarion/diagnosis'
 import type { Allocation } from './allocation.ts'
 
 export interface Survey {
@@ -27,9 +20,3 @@ export interface Survey {
 export function surveyCluster(connection: LiveConnection, allocation: Allocation, speakers: SpeakersReport): Survey {
   return { connection, allocation, speakers, services: groupServices(connection, allocation.services, speakers.owners) }
 }
-
-/**
- * Returns the node that receives the traffic. If the speaker of n1 restarts, n2 may answer ARP with the MAC address of n1. The
- * report then has n2 as `node` and n1 as `standsInFor`, and the result is n1.
- */
-export const nodeWithTraffic = ({ node, standsInFor }: OwnerReport): string | null => standsInFor ?? node

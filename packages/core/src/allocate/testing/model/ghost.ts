@@ -2,7 +2,7 @@
  * Invariants of every single write (allocation.md, I1 and I3), and the memory that they need: the rightful holders of the addresses in the
  * statuses, and the Services that users changed since everything was at rest. No controller sees any of it.
  */
-import type { Ip } from '@clarion/inet'
+import { familyOf, type Ip } from '@clarion/inet'
 import type { Effect, MarkReleasing } from '../../../effects.ts'
 import type { ClaimView, PoolView, ServiceView } from '../../../facts.ts'
 import type { ReservationView } from '../../../reserve/objects.ts'
@@ -60,7 +60,7 @@ export class Ghost {
   poolsEdited(pools: PoolList, atRest: boolean): void {
     this.countedAnew()
     const list = pools === 'missing' ? [] : pools
-    this.#pools.push({ list, guarded: list.length === 0 || (atRest && this.#isMassRelease(list)) })
+    this.#pools.push({ list, guarded: list.length === 0 || (atRest && this.#hitsEstablished(list)) })
   }
 
   /** The guard may count again, and find fewer. */
@@ -158,10 +158,9 @@ export class Ghost {
     for (const name of kept) this.#rightful.add(name)
   }
 
-  #isMassRelease(list: readonly PoolView[]): boolean {
+  #hitsEstablished(list: readonly PoolView[]): boolean {
     const assigned = [...this.#store.services.values()].filter((view) => view.ips.some((ip) => this.#isClaimed(ip, view)))
-    const lost = assigned.filter((view) => suits(view, view.ips, list) === undefined).length
-    return lost >= 5 && lost > assigned.length / 10
+    return assigned.some((view) => view.created === 0 && !mayWish(view) && suits(view, view.ips, list) === undefined)
   }
 
   /** A valid assignment: claimed and shown, changed by no user, and in no pool that may lose it. */
@@ -170,7 +169,8 @@ export class Ghost {
     const isSettled = this.#settled.has(`${view.uid} ${ip}`)
     const reserved = this.#reservedSince()
     // A controller may see first that Services were deleted, and then the pools: they take fewer addresses from its view.
-    const isHeld = (list: readonly PoolView[]) => isSettled && (list.length === 0 || this.#isMassRelease(list))
+    const isHeld = (list: readonly PoolView[]) =>
+      isSettled && (list.length === 0 || (!mayWish(view) && this.#hitsEstablished(list)))
     return this.#pools.every(
       ({ list, guarded }) =>
         (guarded && isHeld(list)) || reserved.every((objects) => suits(view, view.ips, list, objects) !== undefined),
@@ -191,6 +191,15 @@ export class Ghost {
     const claim = this.#store.claims.get(ip)
     return claim?.phase === 'Assigned' && claim.holders.some((holder) => holder.uid === uid && holder.releasing === undefined)
   }
+}
+
+/** Whether the Service may have a request that is not met yet. An edit that fulfils it is not held. */
+function mayWish({ request, ips, allocatedFromPool, clusterFamilies, familyPolicy }: ServiceView): boolean {
+  const families = ips.map(familyOf)
+  const lacksFamily = familyPolicy !== 'PreferDualStack' && clusterFamilies.some((family) => !families.includes(family))
+  if (lacksFamily || families.some((family) => !clusterFamilies.includes(family))) return true
+  const wantsOtherPool = (request.pool ?? allocatedFromPool) !== allocatedFromPool
+  return wantsOtherPool || request.ips.some((ip) => !ips.includes(ip)) || request.reservation !== undefined
 }
 
 /** One holder; or several with the same sharing terms and no port in common. */

@@ -1,5 +1,5 @@
 /** Legal and possible results, written down once more without regard for speed, order or cause. */
-import { type Family, familyOf, type Ip } from '@clarion/inet'
+import { type Family, familyOf, type Ip, parseAddresses } from '@clarion/inet'
 import type { ClaimView, PoolView, ServiceView } from '../../../facts.ts'
 import { PlainPool } from '../../../pools/testing/plain-pool.ts'
 import type { ReservationView } from '../../../reserve/objects.ts'
@@ -77,10 +77,22 @@ export function bindingFor(view: ServiceView, facts: Restrained): Reservations {
   if (ips.length > 0 || reservation !== undefined || fault !== undefined) return []
   const allowed = facts.pools.filter((pool) => isAllowed(pool, view))
   const all = facts.reservations.filter(
-    (one) => binds(one, view) && !isPast(one, facts.now) && hasAnyFor(one, view, allowed, facts),
+    (one) => binds(one, view) && !isPast(one, facts.now) && (hasAnyFor(one, view, allowed, facts) || isAwaited(one, view, facts)),
   )
   const byName = all.filter((one) => bindsByName(one, view))
   return byName.length > 0 ? byName : all
+}
+
+/** A Service without an address or a request for a pool waits for a binding reservation of its family, even if no pool has its addresses. */
+function isAwaited(one: ReservationView, view: ServiceView, facts: Restrained): boolean {
+  if (view.ips.length > 0 || view.request.pool !== undefined) return false
+  const listed = [...(one.spec.addresses ?? []), ...one.chosen].flatMap((entry) => {
+    const cidrs = parseAddresses(entry.includes('/') || entry.includes('-') ? entry : `${entry}-${entry}`)
+    return 'fault' in cidrs ? [] : cidrs.flatMap((cidr) => [...PlainPool.addresses(cidr)])
+  })
+  const isOfFamily = (family: Family) =>
+    (one.spec.fromPool?.[family] ?? 0) > 0 || listed.some((ip) => familyOf(ip) === family && reservationOf(ip, facts) === one)
+  return wantedFamilies(view).some(isOfFamily)
 }
 
 /** Such a Service keeps what it has, and gains nothing. */

@@ -8,7 +8,7 @@ import { actsOf } from './commands.ts'
 import type { Profile } from './profiles.ts'
 import { ModelWorld, type Planted } from './world.ts'
 
-const { MODEL_SEED, MODEL_RUNS, CLARION_QUICK, CLARION_LONG } = process.env
+const { MODEL_SEED, MODEL_RUNS, CLARION_QUICK, CLARION_LONG, CLARION_PROPERTY_SEED } = process.env
 const IS_WHOLE = (CLARION_LONG ?? MODEL_RUNS) !== undefined
 const [SHORT_SHARE, NORMAL_SHARE] = [0.05, 0.3]
 
@@ -25,7 +25,7 @@ function chooseSeeds(): readonly (readonly [seed: number, share: number])[] {
   if (CLARION_QUICK !== undefined) return [[1, SHORT_SHARE]]
   return [
     [1, IS_WHOLE ? 1 : NORMAL_SHARE],
-    [randomInt(2 ** 31), IS_WHOLE ? 1 : SHORT_SHARE],
+    [Number(CLARION_PROPERTY_SEED ?? randomInt(2 ** 31)), IS_WHOLE ? 1 : SHORT_SHARE],
   ]
 }
 

@@ -28,7 +28,7 @@ export interface Planted {
 }
 
 const UNAVAILABLE: Outcome = { done: false, why: 'Unavailable', message: 'no answer' }
-const GUARD_FORGETS_MS = 60_000
+const REST_TAKES_MS = 60_000
 
 export class ModelWorld extends Surroundings {
   readonly controllers: Controller[]
@@ -144,7 +144,7 @@ export class ModelWorld extends Surroundings {
     const list = pools[Math.max(0, pools.length - 1 - behind.pools)]
     const { rework, unguarded } = this.#planted
     // One controller learns from the answers to its writes, as on an API server; the other waits for the watch.
-    const guarded = unguarded ? {} : { guardedAt: () => this.rests * GUARD_FORGETS_MS }
+    const guarded = unguarded ? {} : { guardedAt: () => this.rests * REST_TAKES_MS }
     const habits = {
       watch: (controller: Controller) => this.#watch(controller),
       readsAnswers: who === 0,

@@ -69,11 +69,11 @@ export const BOUND = inP4AndHold4([
     ],
   },
   {
-    given: 'the bound address is in no pool: the binding has no effect',
+    given: 'the bound address is in no pool: a new Service waits for that pool',
     reservations: [reservation('vip', { addresses: ['203.0.113.1'], autoBind: [{ namespace: 'shop', name: 'a' }] })],
     services: [{ name: 'a' }],
-    expect: { a: '198.51.100.0 from p4' },
-    events: [assigned('a', RESERVED_VIP)],
+    expect: { a: 'ReservationAwaitsPool' },
+    events: [failed('a', 'reservation "vip" binds this service, and waits for a pool that contains its addresses')],
   },
   {
     given: 'a Service that has an address does not move to a bound one',

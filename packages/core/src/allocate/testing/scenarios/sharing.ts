@@ -13,11 +13,26 @@ const differs = (name: string, by: string) => `can't change sharing key for "sho
 
 export const SHARING: readonly Scenario[] = [
   {
-    given: 'Services with one key and different ports share an address, in any number and from any namespace',
+    given: 'Services with one key and different ports share an address, but that of another namespace only if no other is free',
     pools: [p4],
-    services: [k('a', 0), k('b', 1, HTTPS), { ...k('c', 2, ['UDP/80']), namespace: 't1' }],
-    expect: { a: '198.51.100.0 from p4', b: '198.51.100.0 from p4', 't1/c': '198.51.100.0 from p4' },
-    events: [given('a', '198.51.100.0'), given('b', '198.51.100.0'), given('t1/c', '198.51.100.0')],
+    services: [
+      k('a', 0),
+      k('b', 1, HTTPS),
+      { ...k('c', 2, ['UDP/80']), namespace: 't1' },
+      { ...k('d', 3, ['UDP/53']), namespace: 't2' },
+    ],
+    expect: {
+      a: '198.51.100.0 from p4',
+      b: '198.51.100.0 from p4',
+      't1/c': '198.51.100.1 from p4',
+      't2/d': '198.51.100.0 from p4',
+    },
+    events: [
+      given('a', '198.51.100.0'),
+      given('b', '198.51.100.0'),
+      given('t1/c', '198.51.100.1'),
+      given('t2/d', '198.51.100.0'),
+    ],
   },
   {
     given: 'Services with one key and the same port get different addresses, and none when the port is taken on all of them',

@@ -9,7 +9,7 @@ import type { ReleaseFiles } from '../release-files.ts'
 import type { SourceChange } from '../source/compare-sets.ts'
 import { isRemoved } from '../source/read-frr-k8s.ts'
 import type { Comparison } from './compare-installed.ts'
-import { type Patch, patch, setVariable } from './difference.ts'
+import type { Patch } from './difference.ts'
 import { findNamesake, type Installed, pairWorkloads } from './installed.ts'
 import { type AnyObject, anyObject, LAST_APPLIED, nameOf, omit } from './objects.ts'
 
@@ -45,12 +45,7 @@ export function buildKustomization(
   { manifest, imageInManifest = imageOf(base), defaultImage }: ReleaseFiles,
   image = defaultImage,
 ): object {
-  const speakers = base.workloads.filter(({ role }) => role === 'speaker')
-  // MetalLB leaves IPs on a cordoned node, and the migration keeps that behaviour.
-  const stayOnCordon = speakers.map((ours) =>
-    patch(ours.object, ...setVariable(ours, { name: 'CLARION_MOVE_ON_CORDON', value: 'false' })),
-  )
-  const patches = [...stayOnCordon, ...differences.flatMap((difference) => difference.patches ?? [])]
+  const patches = differences.flatMap((difference) => difference.patches ?? [])
   const omitted = differences.flatMap((difference) => difference.omits ?? [])
   const byTarget = Map.groupBy(patches, ({ target }) => `${target.kind}/${target.name}`)
   for (const object of omitted) byTarget.delete(nameOf(object))

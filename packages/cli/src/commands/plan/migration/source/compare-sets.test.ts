@@ -205,7 +205,7 @@ describe('the values of a release', () => {
     [{ 'crds.enabled': false, 'crds.clarion': true }, 0, { objects: [object(CRD, 'ipaddresspools.metallb.io')] }],
   ])('gain %j, with %i differences', (gained, count, setting) => {
     const { values, differences } = compare(HELM, setting)
-    expect([values, differences.length]).toEqual([{ 'speaker.moveOnCordon': false, ...gained }, count])
+    expect([values, differences.length]).toEqual([gained, count])
   })
 
   test('stay with a parent chart, as its objects do', () => {
@@ -220,9 +220,7 @@ describe('the values of a release', () => {
     expect(JSON.stringify(listCheckedSteps(change, { files, hasBgpPeers: false }))).toContain(
       'would lose its values, IPAddressPool/lan.',
     )
-    expect(commandsOf(change)).toMatch(
-      /--kube-context=edge .*yaml --set-json metallb\.speaker\.moveOnCordon=false "\$\{PARENT_CHART/,
-    )
+    expect(commandsOf(change)).toMatch(/--kube-context=edge .*yaml "\$\{PARENT_CHART/)
   })
 
   test('override the defaults of a parent chart', () => {

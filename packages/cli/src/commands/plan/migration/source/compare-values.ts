@@ -88,7 +88,6 @@ export function listValues({ base, differences }: Comparison, { source, helm, ob
     source?.tool.name === 'Helm' && objects.some((object) => nameOf(object) === `${CRD}/${name}` && !isInSource(object, source))
   const crds = { 'crds.enabled': false, 'crds.clarion': !isCrdOutsideRelease('addressclaims.clarion.dev') }
   return {
-    'speaker.moveOnCordon': false,
     ...Object.fromEntries(imagePaths.map((path) => [path, null])),
     ...(isCrdOutsideRelease('ipaddresspools.metallb.io') ? crds : {}),
     ...Object.fromEntries(differences.flatMap(({ values = {} }) => Object.entries(values))),

@@ -1,0 +1,112 @@
+/**
+ * Decides which nodes clients do not reach. The speakers contradict each other about that. If the uplink of n1 fails, n2 and n3 miss
+ * n1, while n1 misses both of them, and may still be asked through a management network. Two rules settle it:
+ *
+ * 1. A link is cut off if it and another node's link on that LAN miss each other, and only the other one knows that clients reach it.
+ * 2. A node is missed if most of the other speakers miss it. Those without a carrier, or with a link that is cut off, have no vote.
+ *
+ * If neither side knows that clients reach it, both count as present, and both are shown as owners.
+ */
+import type { ClusterFacts } from '@clarion/cluster'
+import type { LinkState, SpeakerSummary } from '@clarion/core'
+import { isHeardAfter, type Testimony } from './testimony.ts'
+
+/** Maps each missed node to the time of its loss, or to null if no speaker saw it go. */
+export type MissedNodes = ReadonlyMap<string, string | null>
+
+export interface Absences {
+  readonly missed: MissedNodes
+  /** The missed nodes, without those whose own speaker answers us and has a working link. Only their gossip may be blocked. */
+  readonly gone: ReadonlySet<string>
+  /** The links that have a carrier but are cut off, by node. */
+  readonly cutOff: ReadonlyMap<string, readonly string[]>
+  /** The testimonies by node. That of a node without power is left out, although its stream stays open and silent. */
+  readonly heard: ReadonlyMap<string, Testimony>
+}
+
+export function findAbsences(nodes: Iterable<string>, testimonies: readonly Testimony[]): Absences {
+  const witnesses = testimonies.map(({ speaker }) => toWitness(speaker))
+  const cutOff = new Map(
+    witnesses
+      .map((witness) => [witness.node, findCutOffLinks(witness, witnesses)] as const)
+      .filter(([, links]) => links.length > 0),
+  )
+  const voters = witnesses.filter(({ node, links }) => links.some(({ carrier }) => carrier) && !cutOff.has(node))
+  const missed = findMissed(nodes, voters)
+  const heard = new Map(
+    testimonies
+      .filter((testimony) => !isSilentSinceLoss(testimony, missed))
+      .map((testimony) => [testimony.speaker.node, testimony]),
+  )
+  const isConnected = (node: string): boolean => {
+    const links = heard.get(node)?.speaker.links
+    if (links === undefined || isUnplugged(links)) return false
+    const cutLinks = cutOff.get(node)
+    return cutLinks === undefined || links.some((link) => !cutLinks.includes(link.name) && mayLeadToLan(link))
+  }
+  return { missed, gone: new Set(missed.keys().filter((node) => !isConnected(node))), cutOff, heard }
+}
+
+interface Witness extends Pick<SpeakerSummary, 'node' | 'links'> {
+  readonly lostAt: ReadonlyMap<string, string>
+  /** Whether the speaker hears the node neither by heartbeats nor by gossip, or has declared it lost. */
+  misses(node: string): boolean
+}
+
+function toWitness({ node, links, members, lost }: SpeakerSummary): Witness {
+  const known = members && new Set(members)
+  const lostAt = new Map(lost.map((loss) => [loss.node, loss.since]))
+  return { node, links, lostAt, misses: (other) => lostAt.has(other) || known?.has(other) === false }
+}
+
+function findCutOffLinks(suspect: Witness, witnesses: readonly Witness[]): readonly string[] {
+  const missesOn = (witness: Witness, link: LinkState, { node }: Witness): boolean =>
+    witness.misses(node) || link.misses?.includes(node) === true
+  const accuses = (other: Witness, link: LinkState): boolean =>
+    missesOn(suspect, link, other) &&
+    other.links.some((theirs) => theirs.reachesClients === true && mayShareLan(link, theirs) && missesOn(other, theirs, suspect))
+  return suspect.links
+    .filter(({ carrier, reachesClients }) => carrier === true && reachesClients === false)
+    .filter((link) => witnesses.some((other) => other !== suspect && accuses(other, link)))
+    .map(({ name }) => name)
+}
+
+const mayShareLan = ({ subnets: ours }: LinkState, { subnets: theirs }: LinkState): boolean =>
+  ours === undefined || theirs === undefined || ours.some((subnet) => theirs.includes(subnet))
+
+function findMissed(nodes: Iterable<string>, voters: readonly Witness[]): MissedNodes {
+  const missed = new Map<string, string | null>()
+  for (const name of nodes) {
+    const others = voters.filter(({ node }) => node !== name)
+    const missing = others.filter((voter) => voter.misses(name))
+    // The earliest time of loss counts. Times in RFC 3339 sort as text.
+    if (2 * missing.length > others.length)
+      missed.set(name, missing.flatMap(({ lostAt }) => lostAt.get(name) ?? []).sort()[0] ?? null)
+  }
+  return missed
+}
+
+/** Whether the testimony is stale: the other speakers have lost its node, and we have not heard that node since either. */
+function isSilentSinceLoss(testimony: Testimony, missed: MissedNodes): boolean {
+  const since = missed.get(testimony.speaker.node) ?? null
+  return since !== null && !isHeardAfter(testimony, since)
+}
+
+/** A device of the pod network has a carrier too, but it has never heard another node. */
+const mayLeadToLan = ({ carrier, reachesClients, misses }: LinkState): boolean =>
+  carrier === true && (reachesClients === true || misses !== undefined)
+
+/** Whether the node has no carrier on a link that its IPs need, or has one at most on links that lead to no LAN. */
+function isUnplugged(links: readonly LinkState[]): boolean {
+  const withCarrier = links.filter(({ carrier }) => carrier)
+  if (withCarrier.length === 0 || links.some(({ isNeeded }) => isNeeded)) return true
+  const leadsNowhere = (link: LinkState): boolean => link.reachesClients === false && !mayLeadToLan(link)
+  return links.some(({ carrier }) => carrier === false) && withCarrier.every(leadsNowhere)
+}
+
+/** Whether a missed speaker is only being replaced: its node is ready, and its pod terminates, or starts after an orderly leave. */
+export function isReplaced(name: string, lostSince: string | null, { nodes, speakers }: ClusterFacts): boolean {
+  if (nodes.get(name)?.notReady === true) return false
+  const pods = [...speakers.values()].filter(({ node }) => node === name)
+  return pods.length > 0 && pods.every(({ state }) => state === 'terminating' || (state === 'starting' && lostSince === null))
+}

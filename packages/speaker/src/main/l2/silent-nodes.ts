@@ -1,0 +1,64 @@
+/** Remembers which other nodes have fallen silent without a goodbye, as a whole and on each link. */
+import type { FromWorker } from '../../protocol.ts'
+
+/** Limits the memory, because the names of nodes come from the network. */
+const MAX_KEPT = 1_000
+
+export interface SilenceOnLink {
+  readonly node: string
+  readonly link: string
+  /** This node's own link seemed to be cut off at that moment, so the other node may be well. */
+  readonly isDoubtful: boolean
+}
+
+export class SilentNodes {
+  readonly #wallNow: () => number
+  readonly #lost = new Map<string, number>()
+  readonly #onLinks = new Map<string, SilenceOnLink>()
+  #members: readonly string[] | undefined
+
+  constructor(wallNow: () => number) {
+    this.#wallNow = wallNow
+  }
+
+  /** Returns the nodes that are heard on no link, each with the time at which it was declared lost. */
+  lost = (): ReadonlyMap<string, number> => this.#lost
+  onLinks = (): readonly SilenceOnLink[] => [...this.#onLinks.values()]
+  isSilentOn = (node: string, link: string): boolean => this.#onLinks.has(keyOf(node, link))
+  /** Returns the latest loss on the link whose node is still silent. */
+  latestOn = (link: string): SilenceOnLink | undefined => this.onLinks().findLast((silence) => silence.link === link)
+
+  take(message: FromWorker): void {
+    if (message.type === 'member') {
+      this.#members = message.members
+      this.#setLost(message.name, message.change === 'lost')
+    } else if (message.type === 'verdict') this.#noteVerdict(message)
+    else if (message.type === 'counters') for (const node of message.counters.heardNodes ?? []) this.#setLost(node, false)
+  }
+
+  #noteVerdict({ node, link, verdict, isFailure, heardNodes }: Extract<FromWorker, { type: 'verdict' }>): void {
+    this.#onLinks.delete(keyOf(node, link))
+    if (verdict === 'lost') setBounded(this.#onLinks, keyOf(node, link), { node, link, isDoubtful: isFailure === false })
+    // Once gossip no longer has the node, its message has settled whether the node left or was lost.
+    const hasLeft = this.#members?.includes(node) === false
+    if (!hasLeft) this.#setLost(node, verdict === 'lost' && !heardNodes?.includes(node))
+  }
+
+  #setLost(node: string, isLost: boolean): void {
+    if (isLost) {
+      if (!this.#lost.has(node)) setBounded(this.#lost, node, this.#wallNow())
+      return
+    }
+    if (!this.#lost.delete(node)) return
+    // The failover rules forget a node after a minute of silence, so its return can come without a verdict for each link.
+    for (const [key, silence] of this.#onLinks) if (silence.node === node) this.#onLinks.delete(key)
+  }
+}
+
+const keyOf = (node: string, link: string): string => `${node} ${link}`
+
+function setBounded<T>(map: Map<string, T>, key: string, value: T): void {
+  map.set(key, value)
+  const [oldest = ''] = map.keys()
+  if (map.size > MAX_KEPT) map.delete(oldest)
+}

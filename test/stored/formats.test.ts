@@ -1,0 +1,132 @@
+/**
+ * What users have stored opens whole. Each file of this folder is named after the release that wrote it, and must never be edited. When a
+ * release stores something new, add a file that it has written. test/apiserver restores the backups, and test/lan loads the routers' files.
+ */
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import type { ClaimView } from '@clarion/core'
+import { readManifests } from '@clarion/folder'
+import {
+  addressClaimSchema,
+  addressReservationSchema,
+  BACKUP,
+  configurationStateSchema,
+  leaseSchema,
+  NETBOX_REPORT,
+  readKeptConfig,
+  readNetBoxReport,
+  serviceSchema,
+  viewClaim,
+  viewLease,
+  viewReservation,
+  viewService,
+  viewSpeakerReport,
+  withBackup,
+  withRestoreNotes,
+} from '@clarion/kinds'
+import { describe, expect, test } from '@jest/globals'
+import { parse } from 'yaml'
+
+type Stored = { kind: string; metadata: object; status?: object }
+
+const read = (name: string) => parse(readFileSync(join(import.meta.dirname, `${name}.yaml`), 'utf8'))
+const itemsOf = (name: string, kind: string): readonly Stored[] => read(name).items.filter((item: Stored) => item.kind === kind)
+const holdersOf = (claims: Iterable<ClaimView>) =>
+  Object.fromEntries(
+    Array.from(claims, ({ address, holders, cooldown }) => [
+      address,
+      cooldown ? `kept for ${cooldown.for}` : holders.map(({ service }) => service).join(),
+    ]),
+  )
+const claimOf = (object: Stored) => viewClaim(addressClaimSchema.parse(object)) as ClaimView
+
+test.each(['0.1', '0.15'])('a folder of %s, whose names `on` and `no` are not quoted', async (release) => {
+  const facts = await readManifests(join(import.meta.dirname, `folder-${release}`), { namespace: 'metallb-system' })
+  expect(facts.faults).toEqual([])
+  expect(Object.fromEntries(facts.services.values().map(({ key, ips }) => [key, ips]))).toEqual({
+    'on/no': ['192.0.2.129'],
+    'on/web': ['192.0.2.130'],
+  })
+  expect(holdersOf(facts.claims.values())).toEqual({
+    '192.0.2.128': 'kept for on/gone',
+    '192.0.2.129': 'on/no',
+    '192.0.2.130': 'on/web',
+  })
+  expect(facts.reservations.get('vip')?.chosen).toEqual(['192.0.2.130'])
+})
+
+test.each(['0.2', '0.15'])('a kept configuration of %s', (release) => {
+  const pool = { name: 'web', labels: new Map([['zone', 'a']]), spec: { addresses: ['192.0.2.128/29'], autoAssign: true } }
+  expect(readKeptConfig(read(`kept-configuration-${release}`).data['objects.json'])).toMatchObject({
+    objects: { pools: [pool], l2Advertisements: [] },
+  })
+})
+
+test('a kept configuration of 0.16, with an edit during a hold', () => {
+  expect(readKeptConfig(read('kept-configuration-0.16').data['objects.json'])).toMatchObject({
+    objects: { pools: [{ name: 'dmz', spec: { addresses: ['203.0.113.0/29'] } }] },
+    earlier: [{ pools: [{ name: 'web', spec: { addresses: ['192.0.2.128/29'] } }] }],
+  })
+})
+
+describe.each([
+  ['as they are in etcd', (object: Stored) => object],
+  [
+    'as a backup tool restores them',
+    ({ status, metadata, ...object }: Stored) => ({ ...object, metadata: { ...metadata, uid: 'new' } }),
+  ],
+])('objects %s', (_, store) => {
+  test.each(['0.4', '0.15'])('of %s', (release) => {
+    const stored = (kind: string) => itemsOf(`objects-${release}`, kind).map(store)
+    const services = stored('Service')
+      .map((object) => serviceSchema.parse(object))
+      .map((service) => withBackup(viewService(service), service.metadata.annotations[BACKUP]))
+    expect(Object.fromEntries(services.map(({ name, ips, formerIps }) => [name, (formerIps ?? ips).join()]))).toEqual({
+      web: '192.0.2.128',
+      http: '192.0.2.129',
+      https: '192.0.2.129',
+      reserved: '192.0.2.131',
+    })
+    expect(holdersOf(stored('AddressClaim').map(claimOf))).toEqual({
+      '192.0.2.128': 'default/web',
+      '192.0.2.129': 'default/http,default/https',
+      '192.0.2.130': 'kept for default/gone',
+      '192.0.2.131': 'default/reserved',
+    })
+    const [vip] = stored('AddressReservation').map((object) => viewReservation(addressReservationSchema.parse(object)))
+    expect(vip?.chosen).toEqual(['192.0.2.131', '192.0.2.132'])
+  })
+})
+
+test('a claim of 0.15 records the request of its holder', () => {
+  const claims = itemsOf('objects-0.15', 'AddressClaim').map(claimOf)
+  expect(claims.at(-1)?.holders).toMatchObject([{ met: { reservation: 'vip' } }])
+})
+
+test('the notes of a restore and of a move, of 0.15', () => {
+  const [claim] = itemsOf('objects-0.15', 'AddressClaim').map(claimOf) as [ClaimView]
+  expect(withRestoreNotes({ ...claim, uid: 'uid-of-claim' }, read('restore-notes-0.15'))).toMatchObject({
+    awaited: ['uid-in-backup'],
+    overrides: ['vip', '(NetBox)', '(Node)'],
+    move: { to: new Map([['default/web', ['192.0.2.128']]]), evicts: ['default/http'], overrides: ['vip'] },
+  })
+})
+
+test.each(['0.5', '0.15'])('a report on NetBox of %s', (release) => {
+  const text = read(`netbox-report-${release}`)[NETBOX_REPORT]
+  expect(readNetBoxReport(text)).toEqual({ ...JSON.parse(text), lastPass: Date.parse('2027-01-05T10:00:00Z') })
+})
+
+test('the Lease of a lone controller of 0.15', () => {
+  expect(viewLease(leaseSchema.parse(read('lease-0.15')))).toMatchObject({ alone: true })
+})
+
+test('the reports of speakers of 0.15', () => {
+  const reports = itemsOf('speaker-reports-0.15', 'ConfigurationState').map((object) =>
+    viewSpeakerReport(configurationStateSchema.parse(object)),
+  )
+  expect(reports).toMatchObject([
+    { node: 'n1', wait: 'WaitsForCNIAgent' },
+    { node: 'n2', health: { reason: 'ForwardingOff', effect: 'RanksLast' } },
+  ])
+})

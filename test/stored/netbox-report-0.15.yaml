@@ -1,0 +1,1 @@
+status.clarion.dev/netbox: '{"pool":"metallb-system/web","lastPass":"2027-01-05T10:00:00.000Z","conflictCount":1,"conflicts":["192.0.2.129 is a printer"],"closed":{"192.0.2.134":"printer"},"kept":{"192.0.2.133":{"why":"comments","for":["default/gone"]}},"foreign":["192.0.2.134"],"blocked":["192.0.2.135"],"seen":["192.0.2.128/29"],"refills":["ipv4"],"otherClusters":{"other":2}}'
