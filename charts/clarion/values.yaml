@@ -21,9 +21,9 @@ tls:
   curvePreferences: ''
   # The lowest TLS version for metrics and webhooks: `VersionTLS12`, or by default `VersionTLS13`.
   minVersion: ''
-  # A Secret of type `kubernetes.io/tls` for the controller's metrics. By default the certificate is self-signed.
+  # A Secret of type `kubernetes.io/tls` for this component's metrics. By default the certificate is self-signed.
   controllerMetricsTLSSecret: ''
-  # A Secret of type `kubernetes.io/tls` for the speakers' metrics. By default the certificate is self-signed.
+  # A Secret of type `kubernetes.io/tls` for this component's metrics. By default the certificate is self-signed.
   speakerMetricsTLSSecret: ''
 
 prometheus:
@@ -40,9 +40,9 @@ prometheus:
   podMonitor:
     # Create PodMonitors for the Prometheus operator.
     enabled: false
-    # Labels for the PodMonitors, such as the one by which your Prometheus selects monitors.
+    # Labels for the object, such as the one by which your Prometheus selects it.
     additionalLabels: {}
-    # Annotations for the PodMonitors.
+    # Annotations for the object.
     annotations: {}
     # The label whose value becomes the name of the job.
     jobLabel: app.kubernetes.io/name
@@ -59,17 +59,17 @@ prometheus:
     # Create ServiceMonitors for the Prometheus operator. Do not enable both kinds of monitors.
     enabled: false
     speaker:
-      # Labels for the speakers' ServiceMonitor, such as the one by which your Prometheus selects monitors.
+      # Labels for the object, such as the one by which your Prometheus selects it.
       additionalLabels: {}
-      # Annotations for the speakers' ServiceMonitor.
+      # Annotations for the object.
       annotations: {}
       tlsConfig:
         # Accept the self-signed certificate of the metrics port.
         insecureSkipVerify: true
     controller:
-      # Labels for the controller's ServiceMonitor, such as the one by which your Prometheus selects monitors.
+      # Labels for the object, such as the one by which your Prometheus selects it.
       additionalLabels: {}
-      # Annotations for the controller's ServiceMonitor.
+      # Annotations for the object.
       annotations: {}
       tlsConfig:
         # Accept the self-signed certificate of the metrics port.
@@ -85,9 +85,9 @@ prometheus:
   prometheusRule:
     # Create a PrometheusRule with the alerts. Each alert below can be turned off, and has its own labels.
     enabled: false
-    # Labels for the PrometheusRule, such as the one by which your Prometheus selects it.
+    # Labels for the object, such as the one by which your Prometheus selects it.
     additionalLabels: {}
-    # Annotations for the PrometheusRule.
+    # Annotations for the object.
     annotations: {}
     staleConfig:
       enabled: true
@@ -230,7 +230,7 @@ controller:
   serviceAccount:
     # Create the ServiceAccount.
     create: true
-    # The ServiceAccount's name. A created one is named like the Deployment.
+    # The ServiceAccount's name. A created one is named like the workload.
     name: ''
     # Annotations for the ServiceAccount.
     annotations: {}
@@ -255,7 +255,7 @@ controller:
   affinity: {}
   # Annotations for the pods.
   podAnnotations: {}
-  # Labels for the Deployment and its pods.
+  # Labels for the workload and its pods.
   labels: {}
   livenessProbe:
     # Restart the container when `/healthz` fails. This also adds a startup probe, which gives a slow start three minutes.
@@ -337,7 +337,7 @@ speaker:
   serviceAccount:
     # Create the ServiceAccount.
     create: true
-    # The ServiceAccount's name. A created one is named like the DaemonSet.
+    # The ServiceAccount's name. A created one is named like the workload.
     name: ''
     # Annotations for the ServiceAccount.
     annotations: {}
@@ -357,7 +357,7 @@ speaker:
   runtimeClassName: ''
   # Annotations for the pods.
   podAnnotations: {}
-  # Labels for the DaemonSet and its pods.
+  # Labels for the workload and its pods.
   labels: {}
   livenessProbe:
     # Restart the container when `/healthz` fails. This also adds a startup probe, which gives a slow start three minutes.
@@ -434,20 +434,20 @@ addressPools: {}
 #  lan:
 #    spec:
 #      addresses: [192.0.2.128/25]
-# L2Advertisements by name, in the form of `addressPools`.
+# Objects of this kind by name, in the form of `addressPools`.
 l2Advertisements: {}
 #  lan: {}
-# BGPAdvertisements by name, in the form of `addressPools`.
+# Objects of this kind by name, in the form of `addressPools`.
 bgpAdvertisements: {}
-# BGPPeers by name, in the form of `addressPools`.
+# Objects of this kind by name, in the form of `addressPools`.
 bgpPeers: {}
-# BFDProfiles by name, in the form of `addressPools`.
+# Objects of this kind by name, in the form of `addressPools`.
 bfdProfiles: {}
-# Communities by name, in the form of `addressPools`.
+# Objects of this kind by name, in the form of `addressPools`.
 communities: {}
-# AddressReservations by name, in the form of `addressPools`.
+# Objects of this kind by name, in the form of `addressPools`.
 addressReservations: {}
-# AddressQuotas by name, in the form of `addressPools`.
+# Objects of this kind by name, in the form of `addressPools`.
 addressQuotas: {}
 # With `auto`, a hook creates these objects on a cluster that lacks the CRDs. With `never` there is no hook, as Argo CD needs it.
 configurationHook: auto

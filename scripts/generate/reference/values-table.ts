@@ -22,9 +22,7 @@ const SHARED = 'Values of both components'
 export function valueTables(text: string): string {
   const values = valueRows(text)
   const ownRows = values.filter(({ path, about }) => about !== '' || !(PROBE_FIELD.test(path) || ALERT_FIELD.test(path)))
-  const twins = [
-    ...Map.groupBy(ownRows, ({ path, ...rest }) => JSON.stringify([path.replace(/^speaker\./, 'controller.'), rest])).values(),
-  ]
+  const twins = [...Map.groupBy(ownRows, (row) => JSON.stringify([findArea(row), row.default, row.about])).values()]
   const sections = Map.groupBy(twins, findHeading)
   const tables = [GENERAL, SHARED, ...SECTIONS.map((section) => `Values under ${section}`)].map(
     (heading) => `## ${heading}\n\n${table(['value', 'default', 'meaning'], (sections.get(heading) ?? []).map(describeValue))}`,
@@ -32,13 +30,18 @@ export function valueTables(text: string): string {
   return [...tables, describeAlerts(values)].join('\n\n')
 }
 
-function findHeading([first, twin]: readonly ValueRow[]): string {
-  if (twin !== undefined) return SHARED
-  const section = SECTIONS.find((name) => first?.path.startsWith(`${name}.`))
+const findSection = ({ path }: ValueRow): string | undefined => SECTIONS.find((name) => path.startsWith(`${name}.`))
+
+/** The controller and the speaker count as one area, so that their common values stand once. */
+const findArea = (row: ValueRow): string | undefined => findSection(row)?.replace('speaker', 'controller')
+
+function findHeading(twins: readonly ValueRow[]): string {
+  const [section, otherSection] = new Set(twins.map(findSection))
+  if (otherSection !== undefined) return SHARED
   return section === undefined ? GENERAL : `Values under ${section}`
 }
 
-/** Values of the controller and the speaker share a row if they have the same name, default and meaning. */
+/** Values of one area share a row if they have the same default and meaning. */
 function describeValue(twins: readonly ValueRow[]): Row {
   const [first] = twins
   if (!first?.about) throw new Error(`write a comment above ${first?.path} in values.yaml`)
