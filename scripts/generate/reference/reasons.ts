@@ -19,7 +19,7 @@ const REFUSALS: Readonly<Record<Refusal['why'] | 'WriteRefused', string>> = {
   NamespaceUnknown: 'The controller has not read the namespace’s labels yet.',
   RequestInvalid:
     'The requested IP cannot be read, or both the annotation and `spec.loadBalancerIP` are set. The Service keeps its current IP.',
-  OutsideEveryPool: 'No pool contains the IP.',
+  OutsideEveryPool: 'No pool contains the IP. The event says “is not allowed in config”.',
   NotInOnePool: 'The two IPs of a dual-stack Service are in different pools.',
   PoolNotCompatible: 'The requested IP is not in the requested pool.',
   FamilyMismatch: 'The requested IPs do not match the Service’s `ipFamilies`.',
@@ -63,7 +63,7 @@ const REFUSALS: Readonly<Record<Refusal['why'] | 'WriteRefused', string>> = {
     'The controller reads the reservations before it assigns an IP, and the pools too before an edit takes one away. The API server fails that read, so the Service waits. The controller’s log has the error.',
   OtherAllocatorActive: 'Another controller assigns IPs to the same Services, so Clarion assigns none.',
   WriteRefused:
-    'A role, an admission policy or a webhook refuses the controller’s write. The message has the API server’s reason.',
+    'A role, an admission policy or a webhook refuses the controller’s write. The message names it, so exempt the controller’s ServiceAccount there.',
 }
 
 const MOVES: Readonly<Record<Because, string>> = {

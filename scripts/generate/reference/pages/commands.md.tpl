@@ -38,9 +38,8 @@
 - `restore --move` does not bring back a saved cool-down of an IP that another Service has by now. In a pool with a strict cool-down, each spare IP that a
   Service has used during a swap stays blocked until its cool-down ends.
 
-## explain, owners and ui
+## owners and ui
 
-- `explain --connect` exits with 1 if [one of the Service's IPs cannot be reached](diagnosis.md#results).
 - `owners --watch -o json` prints one object on each line, with the `type` `address`, `move`, `node` or `note`. A move is printed again when more IPs join it.
 - A speaker serves at most 16 clients of `owners --watch` and `ui`, and one `ui` serves at most four tabs.
 - If you may list objects but not watch them, `ui` refreshes every 10 s.
@@ -59,7 +58,7 @@ With `--strict`, warnings also cause exit code 1. Lines that begin with `Not che
   and `plan` does not warn when the announced one gives up that IP.
 - After a confirmation, Services may get their new IPs in another order than the second table shows.
 - If the edit fulfils an older request, as by adding the pool that a Service names, that move causes exit code 1 too.
-- If the edit would be held, it prints the token, which is `holdToken` in JSON. It prints none if another order gives another token.
+- [The token of a hold](../change-a-pool.md#confirm-a-mass-release) is `holdToken` in JSON.
 - All Services that name an edited reservation are held, even if it has room for only one.
 - If you edit only Services, a hold of other Services causes only a warning.
 - It assumes that a new Service has a ready pod on every node, and that the nodes' subnets are /24 and /64.
@@ -94,7 +93,7 @@ With `--strict`, an outage above 2 s causes exit code 1, and so does `CannotTell
 - It assumes the default timers of Kubernetes, and a service proxy that follows the hints of `trafficDistribution`, as kube-proxy 1.34 does.
 - It assumes that etcd runs on the control planes, unless nodes have the label `node-role.kubernetes.io/etcd`.
 - It takes the hold time and BFD's interval from your objects, but the router can negotiate other ones.
-- It ranks routes by prefix length, local preference, prepending and MED, as one router without a policy would.
-- It recognises a StatefulSet by the numbers in its pods' names, and a DaemonSet only if you may list it.
+- It ranks routes as one router without a policy would.
+- It recognises a DaemonSet only if you may list it.
 - A share is an average. With session affinity, each client loses all connections or none.
 - It knows nothing of the pods' own dependencies, such as a database on the dead node.

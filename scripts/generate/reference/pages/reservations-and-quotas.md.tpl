@@ -19,7 +19,7 @@ spec:
 - A `serviceSelector` in `allow` needs a namespace in the same entry, because a label alone would let anyone take the IP.
 - If two reservations contain the same IP, an exclusion counts before a `Static` one, and otherwise the older one counts. The other gets the condition
   `Conflict`, with the reason `OlderReservation`, or `AddressExcluded` if the exclusion is younger.
-- A new Service that a reservation binds waits until a pool contains the reservation's IPs. So when you delete a pool, correct its reservations too.
+- When you delete a pool, correct its reservations too, or the new Services that they bind wait.
 - If you delete a reservation, its Services keep their IPs.
 
 ## AddressQuota
