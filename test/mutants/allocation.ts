@@ -81,11 +81,11 @@ export const ALLOCATION_MUTANTS: readonly Mutant[] = [
     tests: ['packages/core/src/allocate/model-reserved'],
   },
   {
-    name: 'a prediction does not plan waiting Services again',
-    file: 'packages/cli/src/predict/simulation.ts',
-    find: 'if (this.#isAddressFreed) this.#mark(this.#index.waiting)',
+    name: 'waiting Services are not planned again',
+    file: 'packages/core/src/allocate/loop.ts',
+    find: '    this.mark(this.index.waiting)\n',
     replace: '',
-    tests: ['test/plan/prediction'],
+    tests: ['packages/core/src/allocate/model.slow'],
   },
   {
     name: 'a plan sees the externalIPs of all edits from its start',

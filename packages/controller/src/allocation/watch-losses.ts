@@ -7,7 +7,7 @@
  */
 
 import type { ClusterFacts } from '@clarion/cluster'
-import { type AddressIndex, ReleaseGuard, type ReleaseHold, type ServiceKey } from '@clarion/core'
+import type { GuardChanges, ReleaseGuard, ReleaseHold, ServiceKey } from '@clarion/core'
 import type { Clock } from '@clarion/program'
 
 export interface GuardReport {
@@ -18,23 +18,18 @@ export interface GuardReport {
 }
 
 export interface LossWatchOptions {
-  readonly facts: Pick<ClusterFacts, 'services' | 'nodes' | 'confirmedRelease'>
-  readonly index: AddressIndex
-  readonly lbClass: string | undefined
+  readonly facts: Pick<ClusterFacts, 'services'>
+  readonly guard: ReleaseGuard
   readonly clock: Clock
-  readonly wallNow: () => number
-  readonly hash: (text: string) => string
-  readonly releaseDelayMs?: number | undefined
   readonly report: GuardReport
-  /** Is called when the release hold or the delayed Services have changed, because every Service must then be planned again. */
-  readonly changed: () => void
 }
 
 /** The guard runs so long after a change of a Service, to count a burst of changes together. */
 const GATHER_MS = 1_000
 
 export interface LossWatch {
-  readonly guard: ReleaseGuard
+  /** Must be called after each run of the guard. */
+  noteEvaluated(changed: GuardChanges): void
   /**
    * Must be called when a Service changes, which may begin or end its loss. A standby plans nothing, so its guard depends on this call.
    */
@@ -42,29 +37,18 @@ export interface LossWatch {
   stop(): void
 }
 
-export function watchLosses(options: LossWatchOptions): LossWatch {
-  const { facts, clock, hash, releaseDelayMs: delayMs, report, changed } = options
+export function watchLosses({ facts, guard, clock, report }: LossWatchOptions): LossWatch {
   let cancelDelayTimer: (() => void) | undefined
   let cancelRecount: (() => void) | undefined
-  const guard: ReleaseGuard = new ReleaseGuard({
-    ...options,
-    services: facts.services,
-    nodes: facts.nodes,
-    lossContext: () => ({ confirmedToken: facts.confirmedRelease, now: clock.now(), hash, delayMs }),
-    onEvaluated({ releaseHold, delayed }, before) {
+  return {
+    noteEvaluated(changed) {
+      const { releaseHold, delayed } = guard.state
       cancelDelayTimer?.()
       const until = Math.min(...delayed.values().map((delay) => delay.until))
       if (delayed.size > 0) cancelDelayTimer = clock.after(Math.max(0, until - clock.now()), () => guard.evaluateLosses())
-      const isOtherReleaseHold =
-        releaseHold?.token !== before.releaseHold?.token || releaseHold?.because !== before.releaseHold?.because
-      if (isOtherReleaseHold) report.releaseHoldChanged(releaseHold)
-      const areOthersDelayed = [...delayed.keys()].join() !== [...before.delayed.keys()].join()
-      if (areOthersDelayed) report.delayedChanged(delayed.size)
-      if (isOtherReleaseHold || areOthersDelayed) changed()
+      if (changed.releaseHold) report.releaseHoldChanged(releaseHold)
+      if (changed.delayed) report.delayedChanged(delayed.size)
     },
-  })
-  return {
-    guard,
     noteService(key) {
       const service = facts.services.get(key)
       const losesClaim = service !== undefined && Boolean(guard.findLoss(service)?.claims.length)

@@ -286,7 +286,8 @@ describe('a shared address', () => {
     one.step('shop/b') // marked
     store.put(service({ name: 'c', created: 2, ...HTTPS }))
     const two = new Controller(store, ONE)
-    expect(two.plan().decisions.get('shop/c')).toMatchObject({ refusal: { why: 'PoolsExhausted' } })
+    two.plan()
+    expect(two.decisions.get('shop/c')).toMatchObject({ refusal: { why: 'PoolsExhausted' } })
     expect([shown(store), holders(store)]).toEqual([
       ['a 198.51.100.0', 'b 198.51.100.0'],
       ['shop/a', 'shop/b'],

@@ -112,21 +112,8 @@ export class Store {
   }
 
   #attempt(effect: Effect): EffectRefusal | undefined {
+    if ('address' in effect) return this.#claims.write(effect)
     switch (effect.do) {
-      case 'claim-address':
-        return this.#claims.create(effect)
-      case 'join-claim':
-      case 'mark-leaving':
-      case 'leave-claim':
-      case 'complete-claim':
-        return this.#claims.edit(effect)
-      case 'mark-releasing':
-        return this.#claims.markReleasing(effect)
-      case 'delete-claim':
-      case 'rest-claim':
-        return this.#claims.free(effect)
-      case 'end-rest':
-        return this.#claims.endCooldown(effect)
       case 'write-status':
         return this.#writeStatus(effect)
       case 'write-reservation-status':

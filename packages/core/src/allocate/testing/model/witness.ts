@@ -7,7 +7,7 @@ import { familyOf, type Ip } from '@clarion/inet'
 import type { Refused } from '../../../addresses/decision.ts'
 import type { ServiceKey, ServiceView } from '../../../facts.ts'
 import { PlainPool } from '../../../pools/testing/plain-pool.ts'
-import type { Plan } from '../../plan.ts'
+import type { Planned } from '../../loop.ts'
 import type { Controller } from '../controller.ts'
 import { byAge, countedBy, lists, mayGain, type Restrained, reservationOf, sizeOf } from '../plain-constraints.ts'
 import { type Had, hadBy, hadIn } from '../plain-use.ts'
@@ -20,21 +20,23 @@ interface Gain {
   readonly key: ServiceKey
 }
 
-export function watchPlan(controller: Controller): (planned: Plan) => void {
+export type PlanCheck = (plans: readonly Planned[]) => void
+
+export function watchPlan(controller: Controller): PlanCheck {
   const checks = [watchRestraints(controller), watchClusterAddresses(controller)]
-  return (planned) => {
-    for (const check of checks) check(planned)
+  return (plans) => {
+    for (const check of checks) check(plans)
   }
 }
 
 /** An address that the cluster uses itself is new to a Service only where its pool has no other that nobody has. */
-function watchClusterAddresses({ facts, index }: Controller): (planned: Plan) => void {
+function watchClusterAddresses({ facts, index }: Controller): PlanCheck {
   if (facts.config.pools.every(({ usedByCluster }) => usedByCluster === undefined)) return () => {}
   const had = () => new Set([...index.holdings()].map(({ ip }) => ip))
   const before = had()
-  return ({ decisions }) => {
+  return (plans) => {
     const after = had()
-    for (const [key, decision] of decisions) {
+    for (const { key, decision } of plans) {
       if (decision.decision !== 'Granted' || decision.how === 'Requested') continue
       const pool = facts.config.pools.find(({ name }) => name === decision.pool)
       const plain = pool && new PlainPool(pool)
@@ -48,13 +50,13 @@ function watchClusterAddresses({ facts, index }: Controller): (planned: Plan) =>
   }
 }
 
-function watchRestraints(controller: Controller): (planned: Plan) => void {
+function watchRestraints(controller: Controller): PlanCheck {
   const { facts, index } = controller
   if (facts.reservations.size === 0 && facts.quotas.size === 0) return () => {}
   const planned = [...index.holdings()].flatMap(({ ip, plannedFor }) => plannedFor.map((key) => ({ ip, key })))
-  return ({ decisions }) => {
+  return (plans) => {
     const seen = seenBy(controller)
-    const gains = [...decisions].flatMap(([key, decision]): readonly Gain[] => {
+    const gains = plans.flatMap(({ key, decision }): readonly Gain[] => {
       const view = facts.services.get(key)
       if (view !== undefined && decision.decision === 'Refused') checkKept(decision, view, controller)
       if (view === undefined || decision.decision !== 'Granted') return []

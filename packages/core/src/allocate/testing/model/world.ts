@@ -6,7 +6,6 @@
 import type { Refusal } from '../../../addresses/decision.ts'
 import type { Effect, Outcome } from '../../../effects.ts'
 import type { ServiceKey } from '../../../facts.ts'
-import type { Plan } from '../../plan.ts'
 import { Controller, type Habits } from '../controller.ts'
 import { EVENT_KINDS, NOT_BEHIND, ofEachKind, type PoolList, type StoreEventKind } from '../events.ts'
 import type { Behind } from '../late-facts.ts'
@@ -15,7 +14,7 @@ import { STRICT, type Strictness } from '../strictness.ts'
 import { Ghost } from './ghost.ts'
 import { checkRest } from './rest.ts'
 import { Surroundings } from './surroundings.ts'
-import { watchPlan } from './witness.ts'
+import { type PlanCheck, watchPlan } from './witness.ts'
 
 /** The fate of a request: late and lost ones are not answered, and a late one is done when no controller expects it any more. */
 export type Fate = 'answered' | 'lost' | 'late' | 'dropped'
@@ -157,11 +156,11 @@ export class ModelWorld extends Surroundings {
     return controller
   }
 
-  #watch(controller: Controller): (planned: Plan) => void {
+  #watch(controller: Controller): PlanCheck {
     const check = watchPlan(controller)
-    return (planned) => {
-      check(planned)
-      for (const one of planned.decisions.values()) if (one.decision === 'Refused') this.refused.add(one.refusal.why)
+    return (plans) => {
+      check(plans)
+      for (const { decision } of plans) if (decision.decision === 'Refused') this.refused.add(decision.refusal.why)
     }
   }
 
