@@ -7,12 +7,14 @@
  * team's Service still gets every second turn. Each write that ends earns a few immediate turns, so the queue empties quickly
  * when a refusal is over.
  */
+
 import type { Effect, Outcome, ServiceKey } from '@clarion/core'
+import { type Backoff, doubledMs } from '@clarion/program/backoff'
 import type { Clock } from '@clarion/program/clock'
 
 const TURN_INTERVAL_MS = 1_000
-/** The longest backoff of a write. It can wait longer if more writes are queued than there are turns. */
-const MAX_BACKOFF_MS = 15_000
+/** A write can wait longer than this backoff if more writes are queued than there are turns. */
+const BACKOFF: Backoff = { first: TURN_INTERVAL_MS, longest: 15_000 }
 /** A retry that reports no outcome within this time is queued again. A write itself times out after 10 s. */
 const TURN_TIMEOUT_MS = 15_000
 /**
@@ -157,7 +159,7 @@ export class Refusals {
     this.#writes.set(object, write)
     group.waiting.add(write)
     if (hadTurn) {
-      const waitMs = Math.min(MAX_BACKOFF_MS, TURN_INTERVAL_MS * 2 ** ++group.failedTurns)
+      const waitMs = doubledMs(++group.failedTurns, BACKOFF)
       // The jittered wait is divided by the group's size, so that each of its writes is due about once per wait.
       group.dueAt = clock.now() + (waitMs * (1 - random() / 4)) / group.size
     }

@@ -39,7 +39,6 @@ export {
   readAdmissionReview,
 } from './admission/reviews.ts'
 export { type ApiClusterOptions, openApiCluster } from './api-cluster.ts'
-export { backoffMs, FAST_BACKOFF } from './client/backoff.ts'
 export type { ApiAnswer, ApiClient, ApiRequest } from './client/client.ts'
 export { type ConnectOptions, connectApi, listContexts, NoKubeconfig } from './client/connect.ts'
 export { type ApiFailure, isApiFailure } from './client/failure.ts'

@@ -8,6 +8,19 @@ export interface Clock {
   readonly usesSlack?: boolean
 }
 
+/** Resolves after `ms`, or when the signal is aborted during the wait. */
+export function pause(ms: number, clock: Pick<Clock, 'after'>, signal?: AbortSignal): Promise<void> {
+  return new Promise((resolve) => {
+    const finish = () => {
+      cancel()
+      signal?.removeEventListener('abort', finish)
+      resolve()
+    }
+    const cancel = clock.after(ms, finish)
+    signal?.addEventListener('abort', finish)
+  })
+}
+
 /** Cached, because Node's global `performance` is a getter that costs more than reading the time. */
 const { performance } = globalThis
 

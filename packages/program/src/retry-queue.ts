@@ -1,58 +1,68 @@
-/** Exponential back-off for each key, with full jitter: a retry waits a random time up to a limit, which doubles with each failure. */
-import type { Clock } from '@clarion/program'
+import { type Backoff, backoffMs } from './backoff.ts'
+import type { Clock } from './clock.ts'
 
-const FIRST_MS = 50
-const MAX_MS = 30_000
-
-export interface Backoff<K> {
-  /** Counts a failure, and calls `again` after the back-off. A success of the key in between cancels that call. */
-  failed(key: K, again: () => void): void
-  succeeded(key: K): void
-  /** Whether the key is backing off: it has failed, and its `again` has not been called yet. */
-  isWaiting(key: K): boolean
-  /** Calls every waiting `again` at once, for when the common cause of the failures is gone. */
-  retryAllNow(): void
-  stop(): void
-}
+/** Most failed writes are conflicts, which the next try resolves, so the first retries come soon. */
+const WRITE_BACKOFF: Backoff = { first: 50, longest: 30_000 }
 
 interface Failure {
+  /** The failures of the key in a row. */
   readonly count: number
-  cancel: () => void
-  /** The retry, until it has been called. */
-  again: (() => void) | undefined
+  readonly cancelTimer: () => void
+  /** The retry, until it is called or cancelled. */
+  retry: (() => void) | undefined
 }
 
-export function createBackoff<K>(clock: Clock, random: () => number): Backoff<K> {
-  const failures = new Map<K, Failure>()
-  const run = (failure: Failure) => {
-    const { again } = failure
-    failure.again = undefined
-    again?.()
+/** Schedules one retry for each key, with a backoff that grows with the key's failures, as client-go's rate-limiting queue does. */
+export class RetryQueue<Key> {
+  readonly #clock: Clock
+  readonly #random: () => number
+  readonly #backoff: Backoff
+  readonly #failures = new Map<Key, Failure>()
+
+  constructor(clock: Clock, random: () => number, backoff = WRITE_BACKOFF) {
+    this.#clock = clock
+    this.#random = random
+    this.#backoff = backoff
   }
-  return {
-    failed(key, again) {
-      const before = failures.get(key)
-      before?.cancel()
-      const count = (before?.count ?? 0) + 1
-      const limit = Math.min(MAX_MS, FIRST_MS * 2 ** (count - 1))
-      const failure: Failure = { count, cancel: () => {}, again }
-      failure.cancel = clock.after(random() * limit, () => run(failure))
-      failures.set(key, failure)
-    },
-    succeeded(key) {
-      failures.get(key)?.cancel()
-      failures.delete(key)
-    },
-    isWaiting: (key) => failures.get(key)?.again !== undefined,
-    retryAllNow() {
-      for (const failure of [...failures.values()]) {
-        failure.cancel()
-        run(failure)
-      }
-    },
-    stop() {
-      for (const { cancel } of failures.values()) cancel()
-      failures.clear()
-    },
+
+  /** Counts a failure, and calls `retry` after the backoff, in place of any earlier retry of the key. */
+  failed(key: Key, retry: () => void): void {
+    this.cancel(key)
+    const count = (this.#failures.get(key)?.count ?? 0) + 1
+    const cancelTimer = this.#clock.after(backoffMs(count, this.#backoff, this.#random), () => this.#retryNow(key))
+    this.#failures.set(key, { count, cancelTimer, retry })
+  }
+
+  /** Cancels the key's retry, but remembers its failures. */
+  cancel(key: Key): void {
+    const failure = this.#failures.get(key)
+    if (failure === undefined) return
+    failure.cancelTimer()
+    failure.retry = undefined
+  }
+
+  /** Cancels the key's retry, and resets its backoff. Call it when the work is done, or no longer wanted. */
+  forget(key: Key): void {
+    this.cancel(key)
+    this.#failures.delete(key)
+  }
+
+  isWaiting(key: Key): boolean {
+    return this.#failures.get(key)?.retry !== undefined
+  }
+
+  /** Calls every waiting retry at once, for when the common cause of the failures is gone. */
+  retryAllNow(): void {
+    for (const key of [...this.#failures.keys()]) this.#retryNow(key)
+  }
+
+  stop(): void {
+    for (const key of this.#failures.keys()) this.forget(key)
+  }
+
+  #retryNow(key: Key): void {
+    const retry = this.#failures.get(key)?.retry
+    this.cancel(key)
+    retry?.()
   }
 }

@@ -1,8 +1,7 @@
 /** Requeues a Service later: after a failed write, or at the date until which it has to wait. */
 import type { Cluster } from '@clarion/cluster'
 import type { Effect, Outcome, ServiceKey } from '@clarion/core'
-import { atDate, type Clock } from '@clarion/program'
-import { createBackoff } from '../backoff.ts'
+import { atDate, type Clock, RetryQueue } from '@clarion/program'
 
 interface RetriesOptions extends Pick<Cluster, 'refusals'> {
   readonly clock: Clock
@@ -18,12 +17,12 @@ const addressesOf = (key: ServiceKey): string => `addresses of ${key}`
 
 export class Retries {
   readonly #options: RetriesOptions
-  readonly #backoff: ReturnType<typeof createBackoff<ServiceKey>>
+  readonly #backoff: RetryQueue<ServiceKey>
   readonly #cancelWaits = new Map<ServiceKey, () => void>()
 
   constructor(options: RetriesOptions) {
     this.#options = options
-    this.#backoff = createBackoff(options.clock, options.random)
+    this.#backoff = new RetryQueue(options.clock, options.random)
   }
 
   /** Requeues the Service at this date, in place of any earlier request. Undefined only cancels that request. */
@@ -43,7 +42,7 @@ export class Retries {
   }
 
   noteSuccess(key: ServiceKey): void {
-    this.#backoff.succeeded(key)
+    this.#backoff.forget(key)
   }
 
   isRefused(key: ServiceKey): boolean {

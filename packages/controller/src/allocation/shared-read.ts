@@ -1,7 +1,6 @@
 /** Lets many writes wait for one read of the API server, and repeats the read while it fails. */
 import type { ReadFailure } from '@clarion/cluster'
-import { backoffMs, FAST_BACKOFF } from '@clarion/kube'
-import type { Clock } from '@clarion/program'
+import { backoffMs, type Clock, FAST_BACKOFF } from '@clarion/program'
 
 /** A caller that comes during a read needs a later one. Some reads may overlap, so that it seldom waits for two in a row. */
 const MAX_READS_IN_FLIGHT = 4

@@ -2,7 +2,7 @@
 
 import { X509Certificate } from 'node:crypto'
 import { callerPort, certificateSecret, listConfig } from '@clarion/kube'
-import { type Clock, followKeyPair, type KeyPair, type Log, tlsOptions } from '@clarion/program'
+import { type Clock, followKeyPair, type KeyPair, type Log, pause, tlsOptions } from '@clarion/program'
 import { createMaker, keepCertificates } from '../certificates/keep-certificates.ts'
 import type { Context } from '../cluster.ts'
 import { networksIn } from '../configuration/allocating.ts'
@@ -75,7 +75,7 @@ export function runWebhooks(context: Context, probes: Probes): Part | undefined 
   const drained = context.stopped.then(async () => {
     certificates.stop()
     server.drain()
-    if (isListening) await new Promise<void>((resolve) => clock.after(flags['shutdown-delay-seconds'] * 1_000, resolve))
+    if (isListening) await pause(flags['shutdown-delay-seconds'] * 1_000, clock)
     await server.close()
     client.close()
   })

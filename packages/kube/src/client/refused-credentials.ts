@@ -2,17 +2,19 @@
  * An API server ends an HTTP/2 connection whose credentials it refuses, so every further request would cost it a handshake. After
  * two such answers in a row, requests with the same credentials get the last answer without being sent, for a time that grows.
  */
+
 import { isDeepStrictEqual } from 'node:util'
+import { type Backoff, doubledMs } from '@clarion/program/backoff'
 import type { ApiFailure } from './failure.ts'
 import type { Credentials } from './kubeconfig/connection.ts'
 
-const FIRST_PAUSE_MS = 250
-const LONGEST_PAUSE_MS = 5_000
+const BACKOFF: Backoff = { first: 250, longest: 5_000 }
 
 interface Refusal {
   readonly credentials: Credentials
   readonly failure: ApiFailure
-  readonly pauseMs: number
+  /** How many refusals came before this one. */
+  readonly earlier: number
   readonly until: number
 }
 
@@ -30,8 +32,9 @@ export class RefusedCredentials {
     const last = this.#lastRefusalOf(credentials)
     // Requests that were in flight when the pause began do not extend it.
     if (failure !== undefined && last !== undefined && now < last.until) return
-    const pauseMs = last === undefined ? 0 : Math.min(Math.max(2 * last.pauseMs, FIRST_PAUSE_MS), LONGEST_PAUSE_MS)
-    this.#last = failure && { credentials, failure, pauseMs, until: now + pauseMs }
+    const earlier = last === undefined ? 0 : last.earlier + 1
+    const pauseMs = earlier === 0 ? 0 : doubledMs(earlier - 1, BACKOFF)
+    this.#last = failure && { credentials, failure, earlier, until: now + pauseMs }
   }
 
   #lastRefusalOf({ headers, tls }: Credentials): Refusal | undefined {

@@ -6,8 +6,7 @@
 
 import type { Change, FollowedFacts, Unread } from '@clarion/cluster'
 import { collectionOf, isBgpKind, OPTIONAL_KINDS, type WatchedKind } from '@clarion/kinds'
-import { type Clock, systemClock } from '@clarion/program/clock'
-import { pause } from '../client/backoff.ts'
+import { type Clock, pause, systemClock } from '@clarion/program/clock'
 import type { ApiClient } from '../client/client.ts'
 import { answered } from '../client/failure.ts'
 import { Reflector, type Timing } from '../watch/reflector.ts'

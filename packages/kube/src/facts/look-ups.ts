@@ -1,7 +1,7 @@
 import type { ServiceKey } from '@clarion/core'
 import { at, keyParts, pathOf, SERVICE_OF_SLICE, servicePath, withQuery } from '@clarion/kinds'
-import type { Clock } from '@clarion/program/clock'
-import { backoffMs, FAST_BACKOFF } from '../client/backoff.ts'
+import { backoffMs, FAST_BACKOFF } from '@clarion/program/backoff'
+import { type Clock, pause } from '@clarion/program/clock'
 import type { ApiClient } from '../client/client.ts'
 import type { ObjectStore } from '../watch/store.ts'
 
@@ -65,8 +65,7 @@ export class ServiceLookUps {
         else this.#requeued.add(key) // It was recreated meanwhile, or the answer to an older write has come late.
         return
       }
-      const wait = backoffMs(failures, FAST_BACKOFF, random, answer.retryAfter)
-      await new Promise<void>((resolve) => void clock.after(wait, resolve))
+      await pause(backoffMs(failures, FAST_BACKOFF, random, answer.retryAfter), clock)
     }
   }
 }

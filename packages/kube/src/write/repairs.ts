@@ -3,13 +3,14 @@
  * each repair (a "fight"), the repairs come at growing intervals, and the fight is reported once. The annotations of a Service
  * are given up instead, because the Service belongs to that program, and keeps its address without them.
  */
+
 import { crc32 } from 'node:zlib'
 import type { RecordOperatorEvent } from '@clarion/core'
+import { type Backoff, doubledMs } from '@clarion/program/backoff'
 import type { Clock } from '@clarion/program/clock'
 
 const WRITES_BEFORE_BACKOFF = 4
-const FIRST_BACKOFF_MS = 1_000
-const MAX_BACKOFF_MS = 60_000
+const BACKOFF: Backoff = { first: 1_000, longest: 60_000 }
 /** A fight is forgotten this long after its last write. */
 const FORGET_AFTER_MS = 180_000
 
@@ -54,8 +55,7 @@ export class Repairs {
     const { object, again, report } = repair
     const history = this.#findEarlier(repair)
     if (history === undefined || history.writes < WRITES_BEFORE_BACKOFF) return false
-    const waitMs =
-      history.at + Math.min(MAX_BACKOFF_MS, FIRST_BACKOFF_MS * 2 ** (history.writes - WRITES_BEFORE_BACKOFF)) - this.#clock.now()
+    const waitMs = history.at + doubledMs(history.writes - WRITES_BEFORE_BACKOFF, BACKOFF) - this.#clock.now()
     if (again !== undefined && waitMs <= 0) return false
     if (!history.isReported) report()
     history.isReported = true

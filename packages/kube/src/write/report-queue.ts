@@ -1,7 +1,8 @@
 import { isRefusal, type Refusals, refuse, type WantedWrite } from '@clarion/cluster'
 import type { EffectRefusal, Outcome } from '@clarion/core'
-import type { Clock } from '@clarion/program/clock'
-import { type Backoff, backoffMs } from '../client/backoff.ts'
+import type { Backoff } from '@clarion/program/backoff'
+import { type Clock, pause } from '@clarion/program/clock'
+import { RetryQueue } from '@clarion/program/retry-queue'
 import { MAX_IN_FLIGHT, Slots } from '../client/window.ts'
 
 /**
@@ -23,12 +24,9 @@ export interface Report extends WantedWrite {
 
 interface Entry {
   report: Report
-  /** How many tries have found the server unavailable. It sets the backoff. */
-  outages: number
   running: boolean
   /** The newest write that has not begun yet. */
   next: { readonly attempt: Attempt; readonly result: PromiseWithResolvers<Outcome> } | undefined
-  cancelRetry: () => void
 }
 
 /**
@@ -38,7 +36,7 @@ interface Entry {
  */
 export class ReportQueue {
   readonly #clock: Clock
-  readonly #random: () => number
+  readonly #outageRetries: RetryQueue<string>
   readonly #refusals: Refusals
   readonly #entries = new Map<string, Entry>()
   readonly #slots = new Slots(() => MAX_IN_FLIGHT)
@@ -47,21 +45,15 @@ export class ReportQueue {
   constructor(clock: Clock, random: () => number, refusals: Refusals) {
     this.#refusals = refusals
     this.#clock = clock
-    this.#random = random
+    this.#outageRetries = new RetryQueue(clock, random, OUTAGE_BACKOFF)
   }
 
   /** Attempts of one object never run in parallel. One that is replaced before it begins gets the outcome of its replacement. */
   run(report: Report, attempt: Attempt): Promise<Outcome> {
-    const entry = this.#entries.get(report.object) ?? {
-      report,
-      outages: 0,
-      running: false,
-      next: undefined,
-      cancelRetry: () => {},
-    }
+    const entry = this.#entries.get(report.object) ?? { report, running: false, next: undefined }
     this.#entries.set(report.object, entry)
     entry.report = report
-    entry.cancelRetry()
+    this.#outageRetries.cancel(report.object)
     const result = entry.next?.result ?? Promise.withResolvers<Outcome>()
     entry.next = { attempt, result }
     if (!entry.running) void this.#tryNewest(entry)
@@ -83,8 +75,7 @@ export class ReportQueue {
       const runAndPause = async (): Promise<void> => {
         const outcome = await attempt()
         resolve(outcome)
-        if (isServerAway(outcome) && !this.#isClosed)
-          await new Promise<void>((end) => this.#clock.after(PAUSE_AFTER_FAILURE_MS, end))
+        if (isServerAway(outcome) && !this.#isClosed) await pause(PAUSE_AFTER_FAILURE_MS, this.#clock)
       }
       this.#slots.run(runAndPause).catch(reject)
     })
@@ -92,7 +83,7 @@ export class ReportQueue {
 
   close(): void {
     this.#isClosed = true
-    for (const { cancelRetry } of this.#entries.values()) cancelRetry()
+    this.#outageRetries.stop()
   }
 
   async #tryNewest(entry: Entry): Promise<void> {
@@ -120,7 +111,7 @@ export class ReportQueue {
     } else if (isServerAway(outcome)) {
       // A write that was refused before the outage stays with `Refusals`.
       const isScheduled = this.#refusals.note(report, outcome, retry)
-      if (!isScheduled) entry.cancelRetry = this.#clock.after(backoffMs(++entry.outages, OUTAGE_BACKOFF, this.#random), retry)
+      if (!isScheduled) this.#outageRetries.failed(report.object, retry)
     } else {
       this.#refusals.add(report, outcome, retry)
     }
@@ -128,6 +119,7 @@ export class ReportQueue {
 
   #end({ object }: Report): void {
     this.#entries.delete(object)
+    this.#outageRetries.forget(object)
     this.#refusals.end(object)
   }
 }

@@ -7,7 +7,7 @@ async function wait(withinMs: number, obstacles: (string | Error)[]) {
   let now = 0
   const after = (ms: number, then: () => void) => {
     now += ms
-    then()
+    queueMicrotask(then)
     return () => {}
   }
   const round = async () => {

@@ -1,8 +1,7 @@
 /** The loop of `doctor --wait`. */
-import { type Clock, CommandRefused, systemClock } from '@clarion/program'
+import { type Backoff, type Clock, CommandRefused, doubledMs, pause, systemClock } from '@clarion/program'
 
-const FIRST_PAUSE_MS = 1_000
-const MAX_PAUSE_MS = 5_000
+const BACKOFF: Backoff = { first: 1_000, longest: 5_000 }
 
 /** Runs the checks once. `obstacle` says why the installation is not healthy yet. */
 type Round<T> = (isLast: boolean) => Promise<{ readonly result: T; readonly obstacle: string | undefined }>
@@ -19,7 +18,7 @@ export async function repeatUntilHealthy<T>(
 ): Promise<T> {
   const deadline = clock.now() + timeoutMs
   let lastObstacle: string | undefined
-  for (let pause = FIRST_PAUSE_MS; clock.now() < deadline; pause = Math.min(2 * pause, MAX_PAUSE_MS)) {
+  for (let pauses = 0; clock.now() < deadline; pauses++) {
     const outcome = await round(false).catch((error: unknown) => {
       if (error instanceof CommandRefused) return { obstacle: error.message }
       throw error
@@ -27,7 +26,7 @@ export async function repeatUntilHealthy<T>(
     if ('result' in outcome && outcome.obstacle === undefined) return outcome.result
     if (outcome.obstacle !== lastObstacle) warn(`Waiting: ${outcome.obstacle}\n`)
     lastObstacle = outcome.obstacle
-    await new Promise<void>((resolve) => clock.after(Math.max(0, Math.min(pause, deadline - clock.now())), resolve))
+    await pause(Math.max(0, Math.min(doubledMs(pauses, BACKOFF), deadline - clock.now())), clock)
   }
   return (await round(true)).result
 }

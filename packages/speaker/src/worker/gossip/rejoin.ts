@@ -5,7 +5,7 @@
  * A peer is an address at which a speaker may run, from its pod or `--join`. A member is a speaker that gossip counts as alive. To dial or
  * join a peer is to exchange member lists with it over TCP. lifecycle.ts calls this file.
  */
-import type { Clock } from '@clarion/program'
+import { type Clock, pause } from '@clarion/program/clock'
 import { isOtherKey, type Memberlist } from 'memberlist-ts'
 
 /** The mean pause between two rounds of dials. Each pause is a random 0.5 to 1.5 times this. */
@@ -156,7 +156,7 @@ export function createRejoin({ node, clock, random, memberlist, peers, onOtherKe
         let incarnationBefore = incarnation()
         let outcome = await joinOne(address, limit)
         while (outcome === 'silent' && !limit.aborted && !stopped) {
-          await new Promise<void>((resolve) => clock.after(RETRY_MS, resolve))
+          await pause(RETRY_MS, clock)
           incarnationBefore = incarnation()
           outcome = await joinOne(address, limit)
         }

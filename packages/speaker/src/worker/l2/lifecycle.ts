@@ -10,7 +10,7 @@
  * The table lists the candidate nodes of each address, and comes from the main thread. A speaker takes addresses only while it is serving.
  * Members are the speakers that gossip counts as alive, and peers are the addresses at which speakers may be found. A link is an interface.
  */
-import type { Clock } from '@clarion/program'
+import { type Clock, pause } from '@clarion/program/clock'
 import type { MemberEvent, Memberlist } from 'memberlist-ts'
 import type { FromWorker } from '../../protocol.ts'
 import type { Gossip } from '../gossip/gossip.ts'
@@ -127,7 +127,7 @@ export class Lifecycle {
   async becomeLeaving(handedOver: Promise<void>): Promise<void> {
     this.phase = 'leaving'
     this.rejoin.stop()
-    const limit = new Promise<void>((resolve) => this.#options.clock.after(LEAVE_MS, resolve))
+    const limit = pause(LEAVE_MS, this.#options.clock)
     await Promise.all([Promise.race([handedOver, limit]), this.#memberlist?.leave(LEAVE_MS)])
   }
 
