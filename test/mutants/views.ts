@@ -7,8 +7,8 @@ export const VIEW_MUTANTS: readonly Mutant[] = [
   {
     name: 'the takeovers of a node that was cut off are listed as failovers',
     file: 'packages/speaker/src/main/owners/doubtful-takeovers.ts',
-    find: 'if (latest?.isDoubtful !== true) return false',
-    replace: 'if (latest?.isDoubtful !== false) return false',
+    find: 'this.#isCertain(move, link)',
+    replace: 'true',
     tests,
   },
   {

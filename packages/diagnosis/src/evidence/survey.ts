@@ -132,11 +132,12 @@ export function isOnlyRouted({ connection: { facts }, allocation: { config } }: 
 }
 
 /**
- * Whether the lack of an owner is meaningful: a speaker has answered, or ServiceL2Status objects can be read. A folder must
- * contain at least one, because it may otherwise hold just manifests.
+ * Whether the lack of an owner is meaningful: a speaker answers, or ServiceL2Status objects can be read. A folder must
+ * contain one, or have had a speaker that answered, because it may otherwise hold just manifests.
  */
 export function areOwnersKnown({ connection: { unread, client, facts }, speakers }: ClusterSurvey): boolean {
-  return speakers.isLive || (client === undefined ? facts.announced.size > 0 : !unread.has('ServiceL2Status'))
+  if (speakers.isLive) return true
+  return client === undefined ? facts.announced.size > 0 || speakers.silentSince !== null : !unread.has('ServiceL2Status')
 }
 
 /** Lists the Services that have an IP and ready pods, and are known to be announced by no node. */

@@ -58,7 +58,7 @@ export function followSpeakers(connection: ClusterConnection, options: FeedOptio
   const areAllSilent = (): boolean =>
     clock.now() - lastHeardAt >= ALL_SILENT_AFTER_MS || !followed.values().some(({ testimony }) => testimony !== undefined)
   const chooseTestimonies = (): Testimonies => {
-    const areOld = followed.size > 0 && lastHeard.length > 0 && areAllSilent()
+    const areOld = lastHeard.length > 0 && areAllSilent()
     return { testimonies: areOld ? lastHeard : listTestimonies(), areOld }
   }
 

@@ -1,5 +1,6 @@
 /** Finds the speakers that answer for each IP where its clients ask. */
-import type { AddressState, OwnerState } from '@clarion/core'
+import type { AddressState, AnnouncingNode, LinkState, OwnerState } from '@clarion/core'
+import { cidrContains, type Ip, parseCidr } from '@clarion/inet'
 import type { Absences } from './absences.ts'
 import { isHeardAfter } from './testimony.ts'
 
@@ -24,11 +25,26 @@ export function findAnswering(absences: Absences): Answering {
 }
 
 /** A node that is cut off answers for every IP, but no client hears it. Nor does a client ask on a link in another subnet. */
-function answersClients({ interfaces, subnetInterfaces }: AddressState, node: string, { gone, cutOff }: Absences): boolean {
+function answersClients(
+  { interfaces, subnetInterfaces }: Pick<AddressState, 'interfaces' | 'subnetInterfaces'>,
+  node: string,
+  { gone, cutOff }: Absences,
+): boolean {
   const leadsToClients = (link: string): boolean =>
     !cutOff.get(node)?.includes(link) && (subnetInterfaces?.includes(link) ?? true)
   return !gone.has(node) && interfaces.some(leadsToClients)
 }
+
+/** Applies the same to a ServiceL2Status, which does not say which of its interfaces are in the IP's subnet. */
+export function isOutOfReach({ node, interfaces = [] }: AnnouncingNode, address: Ip, absences: Absences): boolean {
+  if (!absences.cutOff.has(node)) return absences.gone.has(node)
+  const links = absences.heard.get(node)?.speaker.links ?? []
+  const subnetInterfaces = links.filter((link) => hasSubnetOf(address, link)).map(({ name }) => name)
+  return !answersClients({ interfaces, subnetInterfaces }, node, absences)
+}
+
+const hasSubnetOf = (address: Ip, { subnets = [] }: LinkState): boolean =>
+  subnets.map(parseCidr).some((subnet) => subnet !== undefined && cidrContains(subnet, address))
 
 /** Whether a living node took the IP later, and the former owner has not been heard since. It may have lost its power. */
 function isOutdated(report: AddressState, other: AddressState, { missed, heard }: Absences): boolean {

@@ -2,6 +2,7 @@
 import type { AddressMove } from '@clarion/core'
 import type { ClusterConnection } from '../cluster/connection.ts'
 import type { Absences } from './absences.ts'
+import type { Testimony } from './testimony.ts'
 
 export const isFalseMove = (move: AddressMove, absences: Absences, connection: ClusterConnection): boolean =>
   isMoveToCutOffNode(move, absences) || isFirstPlacement(move, connection) || isDeletion(move, connection)
@@ -15,9 +16,15 @@ function isMoveToCutOffNode({ address, from, to, at, doubt }: AddressMove, { mis
   if (doubt === 'Unconfirmed' && cutOff.has(to)) return true
   const takerLostAt = missed.get(to) ?? null
   const isTakerSuspect = doubt === 'Unconfirmed' || (takerLostAt !== null && takerLostAt <= at && !missed.has(from))
-  if (!isTakerSuspect || gone.has(from) || cutOff.has(from)) return false
-  const former = heard.get(from)?.addresses.get(address)
-  return former?.owner === from && former.since < at
+  return isTakerSuspect && !gone.has(from) && hasServedSince(heard.get(from), address, at)
+}
+
+/** Whether the node has had the IP since before `time`. That proves nothing if it doubts that clients reach it. */
+function hasServedSince(testimony: Testimony | undefined, address: string, time: string): boolean {
+  const report = testimony?.addresses.get(address)
+  if (testimony === undefined || report?.owner !== testimony.speaker.node || report.since >= time) return false
+  const interfaces = report.subnetInterfaces ?? report.interfaces
+  return testimony.speaker.links.some(({ name, reachesClients }) => interfaces.includes(name) && reachesClients !== false)
 }
 
 /**

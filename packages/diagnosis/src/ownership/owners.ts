@@ -9,6 +9,7 @@ import {
   unservedInCondition,
   whyUnannouncedInCondition,
 } from '@clarion/core'
+import type { Ip } from '@clarion/inet'
 import type { ClusterConnection } from '../cluster/connection.ts'
 import { isHandled } from '../cluster/decide.ts'
 import { statusesOf } from '../cluster/statuses.ts'
@@ -41,8 +42,8 @@ export const nodeWithTraffic = ({ node, standsInFor }: OwnerReport): string | nu
 
 export interface OwnerSources {
   readonly answering: Answering
-  /** The nodes whose ServiceL2Status objects are ignored, because they are gone, or their speakers have told us all their IPs. */
-  readonly overruled: ReadonlySet<string>
+  /** Whether a ServiceL2Status is ignored for this IP, because clients do not reach its node, or its speaker has told us all its IPs. */
+  readonly isOverruled: (status: AnnouncingNode, address: Ip) => boolean
 }
 
 /** Returns a row per Service, IP and answering node. If no node is known to answer, the row has no node. */
@@ -53,7 +54,7 @@ export function listOwners(connection: ClusterConnection, sources: OwnerSources)
 }
 
 /** Returns the rows of one IP. If two nodes answer for it, both are shown, because the user must see that. */
-function ownersOf(address: string, service: ServiceView, sources: OwnerSources, facts: ClusterFacts): readonly OwnerReport[] {
+function ownersOf(address: Ip, service: ServiceView, sources: OwnerSources, facts: ClusterFacts): readonly OwnerReport[] {
   const { key } = service
   const reports = sources.answering.get(address) ?? []
   const fromSpeakers = reports.map((report): OwnerReport => {
@@ -62,7 +63,7 @@ function ownersOf(address: string, service: ServiceView, sources: OwnerSources, 
   })
   const statuses = statusesOf(key, facts)
   const fromStatuses = statuses
-    .filter((status) => answers(status) && !sources.overruled.has(status.node))
+    .filter((status) => answers(status) && !sources.isOverruled(status, address))
     .filter((status) => fitsReports(status, reports) && !isLeftBehind(status, statuses, facts))
     .map(({ node, interfaces = [], lastMove, standsInFor = null }): OwnerReport => {
       const [because = null, member = null] = lastMove?.split(' ') ?? []

@@ -19,7 +19,7 @@ import {
 } from '@clarion/core'
 import type { ClusterConnection } from '../cluster/connection.ts'
 import { type Absences, findAbsences, isReplaced } from './absences.ts'
-import { type Disagreement, findAnswering, listDisagreements } from './answering.ts'
+import { type Disagreement, findAnswering, isOutOfReach, listDisagreements } from './answering.ts'
 import { listOwners, type OwnerReport } from './owners.ts'
 import { type Testimony, testimonyOf } from './testimony.ts'
 
@@ -33,6 +33,8 @@ export interface Ownership {
   readonly unsteady: readonly NodeLosses[]
   /** At least one speaker is heard now. */
   readonly isLive: boolean
+  /** Set if speakers have answered, but none does any more. The nodes are then shown as they were at this time. */
+  readonly silentSince: string | null
 }
 
 export interface NodeReport {
@@ -73,9 +75,11 @@ export function deriveOwnership(
   const answering = findAnswering(absences)
 
   const current = areOld ? [] : [...heard.values()]
-  const complete = current.flatMap(({ speaker, isTruncated }) => (isTruncated ? [] : speaker.node))
-  const overruled = new Set([...complete, ...gone, ...cutOff.keys()])
-  const owners = listOwners(connection, { answering: areOld ? new Map() : answering, overruled })
+  const complete = new Set(current.flatMap(({ speaker, isTruncated }) => (isTruncated ? [] : speaker.node)))
+  const owners = listOwners(connection, {
+    answering: areOld ? new Map() : answering,
+    isOverruled: (status, address) => complete.has(status.node) || isOutOfReach(status, address, absences),
+  })
 
   const standIns = Map.groupBy(owners, ({ standsInFor }) => standsInFor)
   // A speaker's own word wins over the report that it has written to the cluster.
@@ -100,7 +104,8 @@ export function deriveOwnership(
   })
   const unsteady = findUnsteadyNodes(testimonies.map(({ speaker }) => speaker.losses ?? []))
   const isLive = testimonies.length > 0 && !areOld
-  return { ownership: { owners, disagreements: listDisagreements(answering), nodes, unsteady, isLive }, absences }
+  const silentSince = areOld ? new Date(Math.max(...testimonies.map(({ heardAt }) => heardAt))).toISOString() : null
+  return { ownership: { owners, disagreements: listDisagreements(answering), nodes, unsteady, isLive, silentSince }, absences }
 }
 
 /**

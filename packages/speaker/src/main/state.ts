@@ -26,7 +26,7 @@ import { hasAddress, isInSubnet, type Link } from '@clarion/link/rules'
 import type { PeerStatus } from '../bgp-protocol.ts'
 import type { AnnouncementDecision } from './l2/decider.ts'
 import type { Observed, Owned } from './l2/observed.ts'
-import { areInElection, listClientLinks, listSubnets } from './owners/client-links.ts'
+import { listSubnets } from './owners/client-links.ts'
 
 const MAX_ADDRESSES = 2_000
 const MAX_NODES = 1_000
@@ -152,10 +152,9 @@ export function describeLinks(observed: Observed): Some<LinkState> {
   /** Whether the link's subnet contains an owned address that no link with a carrier can reach. */
   const isNeeded = (link: Link): boolean =>
     hasAddress(link) && Iterator.from(observed.owners()).some(({ address }) => isInSubnet(link, address) && !isReached(address))
-  const missed = [...observed.silent.onLinks(), ...observed.unheard().map(({ node, interface: link }) => ({ node, link }))]
   const used = counting.map((link): LinkState => {
     const { name, carrier, mac } = link
-    const misses = [...new Set(missed.flatMap((silence) => (silence.link === name ? silence.node : [])))]
+    const misses = listMissed(name, observed)
     const subnets = listSubnets(link)
     return {
       name,
@@ -171,22 +170,30 @@ export function describeLinks(observed: Observed): Some<LinkState> {
   return truncate([...used, ...ignored.map(({ name, mac, why }) => ({ name, carrier: null, refused: why, mac }))], MAX_LINKS)
 }
 
+/** Lists the nodes whose heartbeats have stopped on the link, and those that should be heard there but never were. */
+function listMissed(link: string, { silent, unheard, heardNodes }: Observed): readonly string[] {
+  const stopped = silent.onLinks().flatMap((silence) => (silence.link === link ? silence.node : []))
+  const inSubnet = unheard().flatMap((member) => (member.interface === link ? member.node : []))
+  // A link that hears no node at all may be a device of the pod network, where none is expected.
+  const heardHere = new Set(silent.heardOn(link))
+  const heardElsewhere = heardHere.size === 0 ? [] : (heardNodes() ?? []).filter((node) => !heardHere.has(node))
+  return [...new Set([...stopped, ...inSubnet, ...heardElsewhere])]
+}
+
 /**
  * Describes an address and the interfaces on which this node answers for it. The worker reports those a moment after the owner, so until
  * then the interfaces on which this node is the link owner are shown.
  */
 export function describeAddress(owned: Owned, node: string, observed: Observed): AddressState {
-  const { service, address, ownFault, linkOwners = [] } = owned
+  const { service, address, ownFault, linkOwners = [], clientLinks } = owned
   const answering = observed.interfaces(address)
   const isAwaited = answering.length === 0 && ownFault === undefined
   const interfaces = isAwaited ? [...linkOwners].flatMap(([link, linkOwner]) => (linkOwner === node ? link : [])) : answering
-  const { counting } = observed.links()
-  const clientLinks = listClientLinks(address, counting)
   return {
-    ...ownerState(owned, counting),
+    ...ownerState(owned, observed.links().counting),
     service,
     interfaces,
-    ...(areInElection(clientLinks, owned.linkOwners) && { subnetInterfaces: clientLinks.map(({ name }) => name) }),
+    ...(clientLinks && { subnetInterfaces: clientLinks.map(({ name }) => name) }),
   }
 }
 

@@ -1,5 +1,5 @@
 /** Remembers which other nodes have fallen silent without a goodbye, as a whole and on each link. */
-import type { FromWorker } from '../../protocol.ts'
+import type { Counters, FromWorker } from '../../protocol.ts'
 
 /** Limits the memory, because the names of nodes come from the network. */
 const MAX_KEPT = 1_000
@@ -15,6 +15,7 @@ export class SilentNodes {
   readonly #wallNow: () => number
   readonly #lost = new Map<string, number>()
   readonly #onLinks = new Map<string, SilenceOnLink>()
+  #heardOn: Counters['heardOn']
   #members: readonly string[] | undefined
 
   constructor(wallNow: () => number) {
@@ -24,16 +25,25 @@ export class SilentNodes {
   /** Returns the nodes that are heard on no link, each with the time at which it was declared lost. */
   lost = (): ReadonlyMap<string, number> => this.#lost
   onLinks = (): readonly SilenceOnLink[] => [...this.#onLinks.values()]
-  isSilentOn = (node: string, link: string): boolean => this.#onLinks.has(keyOf(node, link))
-  /** Returns the latest loss on the link whose node is still silent. */
-  latestOn = (link: string): SilenceOnLink | undefined => this.onLinks().findLast((silence) => silence.link === link)
+  /** Whether the node has failed on the link while our own link worked. */
+  hasFailedOn = (node: string, link: string): boolean => this.#onLinks.get(keyOf(node, link))?.isDoubtful === false
+  /** Returns the other nodes that are heard on the link. */
+  heardOn = (link: string): readonly string[] =>
+    this.#heardOn?.get(link)?.filter((node) => !this.#onLinks.has(keyOf(node, link))) ?? []
 
   take(message: FromWorker): void {
     if (message.type === 'member') {
       this.#members = message.members
       this.#setLost(message.name, message.change === 'lost')
     } else if (message.type === 'verdict') this.#noteVerdict(message)
-    else if (message.type === 'counters') for (const node of message.counters.heardNodes ?? []) this.#setLost(node, false)
+    else if (message.type === 'counters') this.#noteHeard(message.counters)
+  }
+
+  /** The failover rules forget a node after a minute of silence, so its return can come without a verdict. */
+  #noteHeard({ heardNodes = [], heardOn }: Counters): void {
+    this.#heardOn = heardOn
+    for (const node of heardNodes) this.#setLost(node, false)
+    for (const [link, nodes] of heardOn ?? []) for (const node of nodes) this.#onLinks.delete(keyOf(node, link))
   }
 
   #noteVerdict({ node, link, verdict, isFailure, heardNodes }: Extract<FromWorker, { type: 'verdict' }>): void {
@@ -45,13 +55,8 @@ export class SilentNodes {
   }
 
   #setLost(node: string, isLost: boolean): void {
-    if (isLost) {
-      if (!this.#lost.has(node)) setBounded(this.#lost, node, this.#wallNow())
-      return
-    }
-    if (!this.#lost.delete(node)) return
-    // The failover rules forget a node after a minute of silence, so its return can come without a verdict for each link.
-    for (const [key, silence] of this.#onLinks) if (silence.node === node) this.#onLinks.delete(key)
+    if (!isLost) this.#lost.delete(node)
+    else if (!this.#lost.has(node)) setBounded(this.#lost, node, this.#wallNow())
   }
 }
 

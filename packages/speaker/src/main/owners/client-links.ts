@@ -2,22 +2,26 @@
  * Tells the links on which clients ask for an address from the node's other links. Speakers elect an owner on each LAN, so after a
  * fault n1 may still answer on the management network, while n2 has taken the address on the LAN of its clients.
  */
-import { BITS, cidrOf, cidrText, familyOf, type Ip, ipToInt } from '@clarion/inet'
-import { isInSubnet, type Link } from '@clarion/link/rules'
+import { BITS, cidrOf, cidrText, familyOf, ipToInt } from '@clarion/inet'
+import type { Link } from '@clarion/link/rules'
+import type { ClientLink, OwnerChange } from '../../protocol.ts'
 
-/** Returns the links in the address's subnet. It returns none if all links are alike in that, because nothing tells them apart then. */
-export function listClientLinks(address: Ip, links: readonly Link[]): readonly Link[] {
-  if (links.length < 2) return []
-  const inSubnet = links.filter((link) => isInSubnet(link, address))
-  return inSubnet.length < links.length ? inSubnet : []
+/** Returns the link on which clients get their answers, with the node that gives them. It is undefined if no node does. */
+export function findAnsweredLink({
+  owner,
+  standsInFor,
+  link = '',
+  linkOwners = new Map(),
+  clientLinks,
+}: OwnerChange): ClientLink | undefined {
+  if (clientLinks !== undefined) {
+    const answered = clientLinks.filter((clientLink) => clientLink.owner !== undefined)
+    return answered.find((clientLink) => clientLink.owner === owner) ?? answered[0]
+  }
+  if (owner === undefined) return undefined
+  const owned = [...linkOwners].flatMap(([name, linkOwner]) => (linkOwner === owner ? name : []))
+  return { name: owned.includes(link) ? link : (owned[0] ?? link), owner, standsInFor }
 }
-
-/**
- * Whether the election uses these links for the address: one has an owner, or none has a carrier. Otherwise the L2Advertisement may
- * name other interfaces, which lead to the clients without an address in their subnet.
- */
-export const areInElection = (links: readonly Link[], linkOwners: ReadonlyMap<string, string> | undefined): boolean =>
-  links.length > 0 && (links.some(({ name }) => linkOwners?.has(name)) || links.every(({ carrier }) => !carrier))
 
 const MAX_SUBNETS = 4
 

@@ -1,5 +1,5 @@
 /**
- * Follows the takeovers that this node has made while its link seemed to be cut off. Such a node takes all addresses, because the others
+ * Follows the takeovers that this node has made while it may have been cut off. Such a node takes all addresses, because the others
  * look dead to it. But so does the last survivor on a quiet LAN, and only what happens next tells them apart:
  *
  *     what happens                                            the move is
@@ -15,16 +15,21 @@ import type { KeptMove } from './kept-move.ts'
 
 /** A takeover is reported after this time even if it is still in doubt. By then the other speakers can tell whether this node is cut off. */
 const REPORT_AFTER_MS = 3_000
-/** Two owners that hear each other again have settled within this time which of them keeps the address. */
-const SETTLED_WITHIN_MS = 1_500
+/** A link notices its own cut within this time after a takeover. Until then it may still say that clients reach it. */
+const NOTICES_CUT_WITHIN_MS = 1_000
+
+export interface Surroundings {
+  readonly node: string
+  readonly observed: Pick<Observed, 'silent' | 'links' | 'reachesClients'>
+  /** Returns the nodes that should run a speaker. */
+  readonly speakerNodes: () => readonly string[]
+}
 
 interface Takeover {
   readonly move: KeptMove
   readonly link: string
-  /** The node whose return shows that the cut has ended. That is the former owner, unless it is on our side of the cut. */
-  readonly awaited: string
-  /** When that node was last known to be silent on the link. */
-  silentAt: number
+  /** When the link last missed a speaker, which could have had the address meanwhile. */
+  splitAt: number
 }
 
 /** The moves that the history must add, and those that it has already and must take back. */
@@ -34,22 +39,27 @@ export interface MoveNews {
 }
 
 export class DoubtfulTakeovers {
-  readonly #observed: Pick<Observed, 'silent' | 'links' | 'reachesClients'>
+  readonly #surroundings: Surroundings
   readonly #takeovers = new Map<Ip, Takeover>()
 
-  constructor(observed: Pick<Observed, 'silent' | 'links' | 'reachesClients'>) {
-    this.#observed = observed
+  constructor(surroundings: Surroundings) {
+    this.#surroundings = surroundings
   }
 
-  /** Keeps a move to this node if it is in doubt, and returns whether it is. A node that says goodbye is certainly gone. */
+  /** Keeps a move to this node if it is in doubt, and returns whether it is. */
   keepIfDoubtful(move: KeptMove, link: string): boolean {
-    const { silent, reachesClients } = this.#observed
-    if (move.because === 'MemberLeft' || reachesClients(link) !== false) return false
-    const latest = silent.latestOn(link)
-    if (latest?.isDoubtful !== true) return false
-    const awaited = silent.isSilentOn(move.from, link) ? move.from : latest.node
-    this.#takeovers.set(move.address, { move, link, awaited, silentAt: move.at })
+    if (this.#isCertain(move, link)) return false
+    this.#takeovers.set(move.address, { move, link, splitAt: move.at })
     return true
+  }
+
+  #isCertain({ from, because }: KeptMove, link: string): boolean {
+    const { silent, reachesClients } = this.#surroundings.observed
+    // Without heartbeats a speaker never learns whether clients reach it.
+    if (reachesClients(link) === undefined) return true
+    // A loss can be the first sign of our own cut, so what we knew about the link before does not count.
+    if (because === 'MemberLost') return silent.hasFailedOn(from, link)
+    return reachesClients(link) === true || this.#hearsAllSpeakers(link)
   }
 
   /** Whether the history has yet to get this move. */
@@ -68,10 +78,11 @@ export class DoubtfulTakeovers {
     const added: KeptMove[] = []
     const withdrawn: KeptMove[] = []
     for (const [address, takeover] of this.#takeovers) {
-      const { move, link, awaited } = takeover
-      if (this.#observed.silent.isSilentOn(awaited, link)) takeover.silentAt = now
-      const reachesClients = this.#observed.reachesClients(link) === true
-      const isSettled = reachesClients || now - takeover.silentAt >= SETTLED_WITHIN_MS
+      const { move, link } = takeover
+      if (now - move.at < NOTICES_CUT_WITHIN_MS) continue
+      if (!this.#hearsAllSpeakers(link)) takeover.splitAt = now
+      const reachesClients = this.#surroundings.observed.reachesClients(link) === true
+      const isSettled = reachesClients || now - takeover.splitAt >= REPORT_AFTER_MS
       if (isSettled) this.#takeovers.delete(address)
 
       if (move.doubt === undefined && (isSettled || now - move.at >= REPORT_AFTER_MS)) {
@@ -86,7 +97,14 @@ export class DoubtfulTakeovers {
     return { added, withdrawn }
   }
 
+  /** Whether the LAN is in one piece. That has to do where the gateway ignores probes, because no link knows there that clients reach it. */
+  #hearsAllSpeakers(link: string): boolean {
+    const { node, observed, speakerNodes } = this.#surroundings
+    const heard = new Set(observed.silent.heardOn(link))
+    return heard.size > 0 && speakerNodes().every((other) => other === node || heard.has(other))
+  }
+
   #hasGateway(link: string): boolean {
-    return this.#observed.links().counting.some(({ name, gateways }) => name === link && gateways.length > 0)
+    return this.#surroundings.observed.links().counting.some(({ name, gateways }) => name === link && gateways.length > 0)
   }
 }

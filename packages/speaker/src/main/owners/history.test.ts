@@ -7,7 +7,6 @@ import { History } from './history.ts'
 
 const WEB = { address: '192.0.2.1' as Ip, service: 'shop/web', member: 'n1', link: 'eth0' }
 const LAN = aLink({ name: 'eth0', addresses: [{ ip: '192.0.2.12' as Ip, prefixLength: 24 }], gateways: [] })
-const MANAGEMENT = aLink({ name: 'eth1', addresses: [{ ip: '198.51.100.12' as Ip, prefixLength: 24 }] })
 const NO_COUNTS = { drops: new Map(), answered: new Map(), gratuitous: new Map(), gone: new Set<Ip>(), gossipHealth: 0 }
 
 /** The history of n2. `sent` has what a client of the stream was told. */
@@ -15,7 +14,7 @@ function openHistory(links = [LAN]) {
   let second = 0
   const wallNow = () => second * 1_000
   const observed = createObserved(wallNow)
-  const history = new History({ node: 'n2', wallNow, observed })
+  const history = new History({ node: 'n2', wallNow, observed, speakerNodes: () => ['n1', 'n2', 'n3'] })
   const sent: string[] = []
   const report = (message: FromWorker): void => {
     observed.take(message)
@@ -28,10 +27,11 @@ function openHistory(links = [LAN]) {
     kept: () => history.moves().map(({ from, to, at }) => `${from}→${to} ${at / 1_000}`),
     sees: (owner: string | undefined, because: Because, more: Partial<OwnerChange> = {}) =>
       report({ type: 'owners', changes: [{ ...WEB, before: observed.owner(WEB.address)?.owner, owner, because, ...more }] }),
-    waitUntil(end: number, interfacesReachingClients = ['eth0']): void {
+    waitUntil(end: number, interfacesReachingClients = ['eth0'], heard: readonly string[] = []): void {
+      const heardOn = new Map([['eth0', heard]])
       while (second < end) {
         second++
-        report({ type: 'counters', counters: { ...NO_COUNTS, interfacesReachingClients } })
+        report({ type: 'counters', counters: { ...NO_COUNTS, interfacesReachingClients, heardOn } })
       }
     },
   }
@@ -42,12 +42,14 @@ test.each<[number, number, Because, number]>([
   [60, 150, 'BetterCandidate', 1],
   [60, 61, 'MemberLost', 1],
   [1, 3, 'BetterCandidate', 1],
+  [1, 1, 'BetterCandidate', 0],
 ])('an address that appears after %i s, and is taken after %i s for %s, makes %i moves', (seen, taken, because, moves) => {
   const { sees, waitUntil, kept } = openHistory()
   waitUntil(seen)
   sees('n1', 'AnotherHolds')
   waitUntil(taken)
   sees('n2', because)
+  waitUntil(taken + 1)
   expect(kept()).toHaveLength(moves)
 })
 
@@ -93,15 +95,55 @@ test('an address moves from a node that took it before its return was known', ()
   expect(kept()).toEqual(['n1→n2 30'])
 })
 
-test('only the owner on the clients’ LAN counts', () => {
-  const { sees, waitUntil, kept } = openHistory([LAN, MANAGEMENT])
-  const on = (eth0: string, eth1: string) => ({ linkOwners: new Map(Object.entries({ eth0, eth1 })) })
-  sees('n1', 'AnotherHolds', on('n1', 'n1'))
+describe('with a management network', () => {
+  const onLan = (owner: string | undefined, standsInFor?: string) => ({ clientLinks: [{ name: 'eth0', owner, standsInFor }] })
+
+  test('only the owner on the clients’ LAN counts', () => {
+    const { sees, waitUntil, kept } = openHistory()
+    sees('n1', 'AnotherHolds', onLan('n1'))
+    waitUntil(20)
+    sees('n2', 'MemberLost', onLan('n1'))
+    waitUntil(30)
+    sees('n2', 'MemberLost', onLan('n2'))
+    waitUntil(31)
+    expect(kept()).toEqual(['n1→n2 30'])
+  })
+
+  test.each([
+    ['takes a vacant address', onLan('n2')],
+    ['learns of its own stand-in', onLan('n1', 'n2')],
+  ])('the owner that a new speaker hears there first is no former owner, if the speaker then %s', (_, later) => {
+    const { sees, waitUntil, kept } = openHistory()
+    sees('n1', 'AnotherHolds', onLan(undefined))
+    sees('n2', 'Vacant', later)
+    waitUntil(10)
+    expect(kept()).toEqual([])
+  })
+})
+
+test.each([
+  [['eth0'], ['n1→n2 20']],
+  [[], ['n1→n2 20 Unconfirmed']],
+])('a stand-in that loses its node waits for news of its own link: clients reach %j', (reached, expected) => {
+  const { sees, waitUntil, sent } = openHistory()
+  sees('n2', 'StandsIn', { standsInFor: 'n1' })
   waitUntil(20)
-  sees('n2', 'MemberLost', on('n1', 'n2'))
-  waitUntil(30)
-  sees('n2', 'MemberLost', on('n2', 'n2'))
-  expect(kept()).toEqual(['n1→n2 30'])
+  sees('n2', 'MemberLost')
+  expect(sent).toEqual([])
+  waitUntil(30, reached)
+  expect(sent).toEqual(expected)
+})
+
+test.each([
+  [['n1', 'n3'], ['n1→n2 20']],
+  [['n1'], ['n1→n2 20 Unconfirmed']],
+])('without answers of the gateway, a failback is certain only if all speakers are heard: %j', (heard, expected) => {
+  const { sees, waitUntil, sent } = openHistory()
+  sees('n1', 'AnotherHolds')
+  waitUntil(20, [], heard)
+  sees('n2', 'BetterCandidate')
+  waitUntil(30, [], heard)
+  expect(sent).toEqual(expected)
 })
 
 describe('a takeover on a link that seems to be cut off', () => {
@@ -132,11 +174,13 @@ describe('a takeover on a link that seems to be cut off', () => {
     expect(sent).toEqual(['n1→n2 20'])
   })
 
-  test('is a move if this node keeps the address although it hears the former owner again', () => {
-    const { waitUntil, report, sent } = takeBlindly()
-    report({ type: 'verdict', verdict: 'back', node: 'n1', link: 'eth0', silentMs: 2_000 })
-    waitUntil(22, [])
-    expect(sent).toEqual(['n1→n2 20'])
+  test.each([
+    [['n1', 'n3'], 'n1→n2 20'],
+    [['n1'], 'n1→n2 20 Unconfirmed'],
+  ])('that this node keeps when it hears %j again is reported as %s', (heard, move) => {
+    const { waitUntil, sent } = takeBlindly()
+    waitUntil(30, [], heard)
+    expect(sent).toEqual([move])
   })
 
   test.each([

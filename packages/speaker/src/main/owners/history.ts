@@ -7,10 +7,9 @@
  * - This node takes the address while it is cut off, and gives it up when the cut ends (doubtful-takeovers.ts).
  */
 import type { Ip } from '@clarion/inet'
-import type { Because, FromWorker, OwnerChange } from '../../protocol.ts'
-import type { Observed } from '../l2/observed.ts'
-import { areInElection, listClientLinks } from './client-links.ts'
-import { DoubtfulTakeovers, type MoveNews } from './doubtful-takeovers.ts'
+import type { Because, ClientLink, FromWorker, OwnerChange } from '../../protocol.ts'
+import { findAnsweredLink } from './client-links.ts'
+import { DoubtfulTakeovers, type MoveNews, type Surroundings } from './doubtful-takeovers.ts'
 import type { KeptMove } from './kept-move.ts'
 
 export const MAX_MOVES = 5_000
@@ -22,10 +21,11 @@ const LONGEST_VACANCY_MS = 30_000
  */
 const PLACED_WITHIN_MS = 5_000
 /**
- * For this long after the start, or the return of a carrier, no address counts as newly created. Every address looks new to a speaker
- * that has just begun to listen.
+ * For this long after the start, or the return of a carrier, every address looks new to this speaker, and a failback must not pass for a
+ * placement. Only a change within a second does then: a node that was alone on the LAN is elected when it hears us, and yields at once.
  */
 const LEARNS_ADDRESSES_WITHIN_MS = 10_000
+const PLACED_WHILE_LEARNING_WITHIN_MS = 1_000
 /** With these reasons, the field `member` of an OwnerChange names the former link owner. */
 const NAMES_LINK_OWNER: ReadonlySet<Because> = new Set([
   'MemberLost',
@@ -36,18 +36,15 @@ const NAMES_LINK_OWNER: ReadonlySet<Because> = new Set([
   'BetterCandidate',
 ])
 
-/** Who answers the clients of an address, the node to which that sends them, and this node's link to their LAN. */
+/** The node that answers the clients of an address, and the node to which that sends them. */
 interface Traffic {
   readonly answering: string | undefined
   readonly node: string | undefined
-  readonly link: string
 }
 
-export interface HistoryOptions {
-  readonly node: string
+/** `observed` must have got each message before the history does. */
+export interface HistoryOptions extends Surroundings {
   readonly wallNow: () => number
-  /** It must have got each message before the history does. */
-  readonly observed: Pick<Observed, 'silent' | 'links' | 'reachesClients'>
 }
 
 export class History {
@@ -59,20 +56,20 @@ export class History {
    * before it is set again.
    */
   readonly #vacated = new Map<Ip, Pick<KeptMove, 'service' | 'from' | 'at'>>()
-  /** It has only the addresses whose traffic need not go to the reported owner: with a stand-in or a lost owner, or on several LANs. */
+  /** It has only the addresses whose traffic does not go to the reported owner: with a stand-in or a lost owner, or on several LANs. */
   readonly #traffic = new Map<Ip, Traffic>()
   /** Takeovers by this node whose outage is not known yet. The worker reports it after the first gratuitous announcement. */
   readonly #unmeasured = new Map<Ip, KeptMove>()
   readonly #doubtful: DoubtfulTakeovers
-  /** When each new address was first seen. */
-  readonly #appeared = new Map<Ip, number>()
+  /** The new addresses, each with the time by which it has found its best candidate. */
+  readonly #placedBy = new Map<Ip, number>()
   #listensSince: number
   #carriers = 0
   #since: number
 
   constructor(options: HistoryOptions) {
     this.#options = options
-    this.#doubtful = new DoubtfulTakeovers(options.observed)
+    this.#doubtful = new DoubtfulTakeovers(options)
     this.#since = options.wallNow()
     this.#listensSince = this.#since
   }
@@ -99,7 +96,7 @@ export class History {
 
   #noteChanges(changes: readonly OwnerChange[]): MoveNews {
     const at = this.#options.wallNow()
-    for (const [address, seenAt] of this.#appeared) if (at - seenAt >= PLACED_WITHIN_MS) this.#appeared.delete(address)
+    for (const [address, placedBy] of this.#placedBy) if (at >= placedBy) this.#placedBy.delete(address)
     const news = changes.map((change) => this.#noteChange(change, at))
     return { added: news.flatMap(({ added }) => added), withdrawn: news.flatMap(({ withdrawn }) => withdrawn) }
   }
@@ -118,22 +115,24 @@ export class History {
     const { address, service } = change
     const { node } = this.#options
     const former = this.#findFormerOwner(change)
-    const { node: to, link } = this.#followTraffic(change)
+    const link = findAnsweredLink(change)
+    const to = this.#followTraffic(change, link)
     const withdrawn = to === node ? undefined : this.#doubtful.withdraw(address)
     // The clients have never left the node from which a withdrawn move took the address.
     const from = withdrawn?.from ?? former
 
     const isUnknown = change.before === undefined && this.#vacated.get(address)?.service !== service
-    if (isUnknown && at - this.#listensSince >= LEARNS_ADDRESSES_WITHIN_MS) this.#appeared.set(address, at)
+    const isLearning = at - this.#listensSince < LEARNS_ADDRESSES_WITHIN_MS
+    if (isUnknown) this.#placedBy.set(address, at + (isLearning ? PLACED_WHILE_LEARNING_WITHIN_MS : PLACED_WITHIN_MS))
     this.#vacated.delete(address)
     if (from !== to) this.#unmeasured.delete(address)
     if (from !== undefined && to === undefined) this.#vacated.set(address, { service, from, at })
 
-    const correctsFirstPlacement = change.because === 'BetterCandidate' && this.#appeared.has(address)
+    const correctsFirstPlacement = change.because === 'BetterCandidate' && this.#placedBy.has(address)
     // With `SpeakerBack`, a speaker takes the address from its stand-in, and the traffic has never left its node.
     const hasMoved = from !== undefined && to !== undefined && from !== to && change.because !== 'SpeakerBack'
     const move = hasMoved && !correctsFirstPlacement ? this.#startMove(change, from, to, at) : undefined
-    const isCertain = move !== undefined && !(to === node && this.#doubtful.keepIfDoubtful(move, link))
+    const isCertain = move !== undefined && !(to === node && this.#doubtful.keepIfDoubtful(move, link?.name ?? ''))
     return { added: isCertain ? [move] : [], withdrawn: withdrawn?.doubt === undefined ? [] : [withdrawn] }
   }
 
@@ -146,28 +145,15 @@ export class History {
     return move
   }
 
-  /** Records and returns where the traffic of clients goes after the change. */
-  #followTraffic({ address, owner, standsInFor, linkOwners, link = '' }: OwnerChange): Traffic {
-    const before = this.#traffic.get(address)
-    const clientLinks = listClientLinks(address, this.#options.observed.links().counting)
-    // For an address that is followed on its clients' links already, a lack of owners there is a vacancy.
-    const usesClientLinks = (before !== undefined && clientLinks.length > 0) || areInElection(clientLinks, linkOwners)
-    const owned = clientLinks.filter(({ name }) => linkOwners?.has(name))
-    const clientLink = owned.find(({ name }) => linkOwners?.get(name) === owner) ?? owned[0]
-    const answering = usesClientLinks ? clientLink && linkOwners?.get(clientLink.name) : owner
-
-    let node = answering
-    if (answering === owner) node = standsInFor ?? owner
-    // The change names only the stand-in of `owner`, so one by another node is assumed to go on.
-    else if (answering === before?.answering) node = before?.node
-
+  /** Records and returns the node to which the traffic of clients goes after the change. */
+  #followTraffic({ address, owner }: OwnerChange, link: ClientLink | undefined): string | undefined {
+    const answering = link?.owner
     // When our carrier returns, the rules give a lost node another chance, and so name it as the owner for a moment.
     const isLost = answering !== undefined && this.#isLost(answering)
-
-    const traffic = { answering, node: isLost ? undefined : node, link: clientLink?.name ?? link }
-    if (owner !== undefined && (usesClientLinks || standsInFor !== undefined || isLost)) this.#traffic.set(address, traffic)
-    else this.#traffic.delete(address)
-    return traffic
+    const node = isLost ? undefined : (link?.standsInFor ?? answering)
+    if (owner === undefined || node === owner) this.#traffic.delete(address)
+    else this.#traffic.set(address, { answering, node })
+    return node
   }
 
   #findFormerOwner({ address, service, before, because, member }: OwnerChange): string | undefined {
@@ -197,9 +183,9 @@ export class History {
 
   /** An owner that still counted as lost when it took an address has the traffic from now on, even if it is lost again. */
   #noteReturnedOwners(): void {
-    for (const [address, { node, answering, link }] of this.#traffic) {
+    for (const [address, { node, answering }] of this.#traffic) {
       if (node !== undefined || answering === undefined || this.#isLost(answering)) continue
-      this.#traffic.set(address, { node: answering, answering, link })
+      this.#traffic.set(address, { node: answering, answering })
       this.#vacated.delete(address)
     }
   }

@@ -9,7 +9,7 @@ import type { Ip } from '@clarion/inet'
 import type { Clock, PageAnswer } from '@clarion/program'
 import type { FromWorker } from '../../protocol.ts'
 import { describeAddress, describeLinks, listLost, type StateOptions, stamp } from '../state.ts'
-import { History, MAX_MOVES } from './history.ts'
+import { History, type HistoryOptions, MAX_MOVES } from './history.ts'
 import type { KeptMove } from './kept-move.ts'
 
 /** Streams are limited, so that the health port keeps connections free for the kubelet's probes. */
@@ -22,7 +22,8 @@ const GATHER_MS = 50
 const MEETING_MS = 10_000
 
 export interface OwnersPageOptions
-  extends Pick<StateOptions, 'node' | 'version' | 'gossip' | 'observed' | 'missing' | 'wallNow'> {
+  extends Pick<StateOptions, 'node' | 'version' | 'gossip' | 'observed' | 'missing' | 'wallNow'>,
+    Pick<HistoryOptions, 'speakerNodes'> {
   readonly clock: Clock
 }
 

@@ -11,7 +11,7 @@ import type { OwnFault, TableEntry } from '@clarion/core'
 import type { Ip } from '@clarion/inet'
 import { isInSubnet, type Link } from '@clarion/link/rules'
 import type { Clock } from '@clarion/program'
-import type { FromWorker, OwnerChange } from '../../protocol.ts'
+import type { ClientLink, FromWorker, OwnerChange } from '../../protocol.ts'
 import type { Speakers } from '../gossip/speakers.ts'
 import type { Cause } from './causes.ts'
 import type { Answer } from './decide-answer.ts'
@@ -86,6 +86,7 @@ export class Owners {
     const answering = allAnswers.flatMap(({ link, answer }) => (isAnswered && answer.why === 'Answers' ? link.name : []))
     const ownedLinks = answers.flatMap(({ link }) => (linkOwners.get(link.name) === owner ? link : []))
     const standsInFor = this.#findAbsentOwner(address, ownedLinks)
+    const clientLinks = this.#findClientLinks(address, allAnswers, linkOwners)
     const current = { service, owner, ownFault, standsInFor, linkOwners: [...linkOwners].join(), answering: answering.join() }
 
     // A recorded cause is used up even if nothing has changed.
@@ -100,7 +101,8 @@ export class Owners {
     // If no owner was reported before, a takeover from a lost node still tells who had the address.
     const lostNode = isOwner && cause.because === 'MemberLost' ? cause.member : undefined
     const before = previous?.owner ?? lostNode
-    this.#queueChange({ member: undefined, ...cause, address, service, owner, before, ownFault, standsInFor, linkOwners })
+    const details = { ownFault, standsInFor, linkOwners, clientLinks }
+    this.#queueChange({ member: undefined, ...cause, address, service, owner, before, ...details })
     if (current.answering !== (previous?.answering ?? '')) this.#queueAnswering(address, answering)
   }
 
@@ -133,6 +135,23 @@ export class Owners {
     const inSubnet = ownedLinks.length > 1 ? ownedLinks.filter((link) => isInSubnet(link, address)) : []
     const links = inSubnet.length > 0 ? inSubnet : ownedLinks
     return links.flatMap((link) => this.#deps.election.standsInFor(link.index, address) || [])[0]
+  }
+
+  /** Speakers elect an owner on each LAN, but clients ask only in the address's subnet. Returns undefined if that tells no link apart. */
+  #findClientLinks(
+    address: Ip,
+    answers: readonly LinkAnswer[],
+    linkOwners: ReadonlyMap<string, string>,
+  ): readonly ClientLink[] | undefined {
+    if (answers.length < 2) return undefined
+    const { election } = this.#deps
+    const inSubnet = answers.filter(({ link }) => isInSubnet(link, address))
+    if (inSubnet.length === 0 || inSubnet.length === answers.length) return undefined
+    return inSubnet.map(({ link: { name, index } }) => ({
+      name,
+      owner: linkOwners.get(name) ?? election.ownerByGossip(address),
+      standsInFor: election.standsInFor(index, address),
+    }))
   }
 
   #linkOwnersOf(address: Ip, answers: readonly LinkAnswer[]): ReadonlyMap<string, string> {
