@@ -61,9 +61,9 @@ class Cluster {
     this.#sides = [this.#names]
     this.sim = simulate({ nodes: this.#names, seed, askEveryMs: 2 ** 30 })
     const config = [poolYaml('lan', { addresses: [MANY_ADDRESSES] }), advertisementYaml('lan', {}), gossipSecret('A'.repeat(22))]
-    this.sim.folder.write('config.yaml', config.join('---\n'))
+    this.sim.api.write('config.yaml', config.join('---\n'))
     for (const name of this.#names) this.#label(name, {})
-    this.sim.folder.write('services.json', describeServices(trial.addresses))
+    this.sim.api.write('services.json', describeServices(trial.addresses))
     for (const name of this.#names) this.#start(name)
   }
 
@@ -120,7 +120,7 @@ class Cluster {
   }
 
   #label(name: string, labels: Readonly<Record<string, string>>): void {
-    this.sim.folder.write(`${name}.yaml`, nodeYaml(name, this.sim.nodes.get(name)?.ip ?? '', labels))
+    this.sim.api.write(`${name}.yaml`, nodeYaml(name, this.sim.nodes.get(name)?.ip ?? '', labels))
   }
 
   #start(name: string): void {

@@ -1,25 +1,17 @@
 import { expect, test } from '@jest/globals'
-import { openApiBackend, openFolderBackend } from './backends.ts'
 import { EDITS_PER_SEED, playEdits } from './play.ts'
 
 const EDITS = process.env.CLARION_LONG ? 2_000 : 200
 
-test.each([
-  { where: 'in a folder', openBackend: openFolderBackend, edits: EDITS },
-  { where: 'at an API server', openBackend: openApiBackend, edits: EDITS / 4 },
-])(
-  'none of $edits random edits $where takes an IP by surprise',
-  async ({ openBackend, edits }) => {
-    const breaches: string[] = []
-    const outcomes = new Set<string>()
-    for (let seed = 1; seed <= edits / EDITS_PER_SEED; seed++) {
-      for await (const { findings, planned, after } of playEdits(seed, openBackend)) {
-        outcomes.add(!after.isHeld ? `exit ${planned.code}` : 'held')
-        for (const { breach, exception } of findings) if (exception === undefined) breaches.push(`seed ${seed}: ${breach}`)
-      }
+test(`none of ${EDITS} random edits takes an IP by surprise`, async () => {
+  const breaches: string[] = []
+  const outcomes = new Set<string>()
+  for (let seed = 1; seed <= EDITS / EDITS_PER_SEED; seed++) {
+    for await (const { findings, planned, after } of playEdits(seed)) {
+      outcomes.add(!after.isHeld ? `exit ${planned.code}` : 'held')
+      for (const { breach, exception } of findings) if (exception === undefined) breaches.push(`seed ${seed}: ${breach}`)
     }
-    expect(breaches).toEqual([])
-    expect([...outcomes].sort()).toEqual(['exit 0', 'exit 1', 'held'])
-  },
-  1_800_000,
-)
+  }
+  expect(breaches).toEqual([])
+  expect([...outcomes].sort()).toEqual(['exit 0', 'exit 1', 'held'])
+}, 1_800_000)

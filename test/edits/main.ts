@@ -4,12 +4,12 @@ import { inspect } from 'node:util'
 import { renderPlan } from '../../packages/cli/src/commands/plan/render.ts'
 import { PLAIN } from '../../packages/cli/src/output/paint.ts'
 import { readArguments } from '../../scripts/arguments.ts'
-import { type Backend, openApiBackend, openFolderBackend } from './backends.ts'
+import { type Backend, openBackend } from './backend.ts'
 import { EDITS_PER_SEED, type Played, playEdits } from './play.ts'
 import type { Site } from './site.ts'
 import type { Sight } from './stage.ts'
 
-const USAGE = `npm run test:edits -- [--seed N] [--count EDITS] [--api] [--digest | --show]
+const USAGE = `npm run test:edits -- [--seed N] [--count EDITS] [--digest | --show]
 
 Plays random edits of the configuration, and prints each breach (test/README.md#random-edits).`
 
@@ -17,12 +17,10 @@ const { values } = readArguments(USAGE, {
   options: {
     seed: { type: 'string', default: '1' },
     count: { type: 'string', default: '1000' },
-    api: { type: 'boolean' },
     digest: { type: 'boolean' },
     show: { type: 'boolean' },
   },
 })
-const openBackend = values.api ? openApiBackend : openFolderBackend
 const seeds = Array.from({ length: Math.ceil(Number(values.count) / EDITS_PER_SEED) }, (_, i) => Number(values.seed) + i)
 if (seeds.length === 0 || !Number.isInteger(seeds[0])) throw new Error('--seed and --count take positive numbers')
 
@@ -57,7 +55,7 @@ async function judgeSeeds(): Promise<void> {
   const tally: Record<string, number> = {}
   let failed = 0
   for (const seed of seeds) {
-    for await (const played of playEdits(seed, openBackend)) {
+    for await (const played of playEdits(seed)) {
       const { names, findings, planned, after } = played
       const breaches = findings.filter(({ exception }) => exception === undefined)
       const words = findings.map(({ breach, exception }) => (exception ? `${breach}, excused by ${exception}` : breach))

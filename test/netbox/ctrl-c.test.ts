@@ -7,36 +7,19 @@ import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
-import type { ApiRequest } from '@clarion/kube'
+import type { ServerAnswer } from '@clarion/lab/sim/api/server'
 import { expect, test } from '@jest/globals'
-import { parse } from 'yaml'
-import { mergePatch } from '../../packages/kinds/src/plain.ts'
 import { ROOT } from '../../scripts/tools.ts'
-import { serviceYaml } from '../sim/manifests.ts'
 import { movesIn, rebuild } from './rebuilt-site.ts'
-import { answerFromFolder, type Site } from './site.ts'
+import type { Site } from './site.ts'
 
 const CLARION = join(ROOT, 'packages', 'cli', 'src', 'main.ts')
 const LONGEST_MS = 120_000
 
-/** Returns undefined for an object that does not exist. */
-async function answer(request: IncomingMessage, { sim }: Site): Promise<unknown> {
-  const { method, url: path = '' } = request
-  if (method === 'GET' && !path.includes('s?')) return undefined
-  if (path.includes('/services?')) {
-    const items = Array.from(sim.folder.facts.services.values(), ({ key, uid, ips }) =>
-      mergePatch(
-        parse(
-          serviceYaml(key, { status: ips, spec: { clusterIP: '10.96.0.1', clusterIPs: ['10.96.0.1'], ipFamilies: ['IPv4'] } }),
-        ),
-        { metadata: { uid: uid ?? '', resourceVersion: '1' } },
-      ),
-    )
-    return { metadata: { resourceVersion: '1' }, items }
-  }
+async function answer(request: IncomingMessage, { sim }: Site): Promise<ServerAnswer> {
+  const { method = '', url: path = '', headers } = request
   const body = method === 'GET' ? undefined : JSON.parse(await text(request))
-  const answered = answerFromFolder({ method, path: method === 'PATCH' ? path.split('?')[0] : path, body } as ApiRequest, sim)
-  return answered.ok ? answered.body : undefined
+  return sim.api.server.answer({ method, path, body, contentType: headers['content-type'] })
 }
 
 const kubeconfigFor = (port: number): object => ({
@@ -60,9 +43,9 @@ async function interruptAt(method: 'POST' | 'PATCH', ...flags: readonly string[]
     const child = spawn(process.execPath, words, { cwd: folder, env: {}, timeout: LONGEST_MS })
     child.stdin.end(saved.map(({ object }) => JSON.stringify(object)).join('\n---\n'))
     server.on('request', async (request, response) => {
-      const body = await answer(request, site)
+      const { status, body } = await answer(request, site)
       if (request.method === method && !child.killed) child.kill('SIGINT')
-      response.writeHead(body === undefined ? 404 : 200).end(JSON.stringify(body ?? { reason: 'NotFound' }))
+      response.writeHead(status).end(JSON.stringify(body))
     })
     const [[code, signal], stdout, stderr] = await Promise.all([once(child, 'close'), text(child.stdout), text(child.stderr)])
     return { end: code ?? signal, stdout, stderr, moves: movesIn(site) }

@@ -103,8 +103,8 @@ async function renamePool(history: History, cluster: Cluster): Promise<void> {
   const { site, pool: former } = cluster
   cluster.pool = `lan-${history.steps.push(`${site.id}: the pool is renamed`)}`
   site.pool(cluster.pool, RANGES, cluster.annotations)
-  site.sim.folder.write(`pool-${former}.yaml`, undefined)
-  if (await history.pass(cluster)) site.sim.folder.write(`netbox-${former}.yaml`, undefined)
+  site.sim.api.write(`pool-${former}.yaml`, undefined)
+  if (await history.pass(cluster)) site.sim.api.write(`netbox-${former}.yaml`, undefined)
   history.count('renamed')
 }
 
@@ -122,7 +122,7 @@ function planRebuild(
 ): readonly Step[] {
   const [cluster, other] = history.clusters
   const { site, manifests } = cluster
-  const hasPool = () => site.sim.folder.facts.config.pools.length > 0
+  const hasPool = () => site.sim.facts.config.pools.length > 0
   const pass = () => hasPool() && history.pass(cluster, history.pick([undefined, undefined, 'kill after', 'outage'] as const))
   const wait = () => {
     history.steps.push('six minutes pass')

@@ -22,7 +22,7 @@ export function watchWrites({ sim }: Site, dies: (effect: string) => boolean = (
       sim.clock.after(RESTART_MS, () => sim.startController())
       return false
     }
-    const { services } = sim.folder.facts
+    const { services } = sim.facts
     const view = effect.do === 'write-status' ? services.get(effect.service) : undefined
     if (effect.do !== 'write-status' || view?.resourceVersion !== effect.resourceVersion) return true
     if (view.ips.length > 0 && effect.ips.length === 0) watch.emptied.add(view.name)

@@ -333,7 +333,7 @@ export class History {
   async settle(cluster: Cluster): Promise<void> {
     const { site, services } = cluster
     const claims = () =>
-      JSON.stringify([...site.sim.folder.facts.claims.values()].map(({ address, phase, holders }) => [address, phase, holders]))
+      JSON.stringify([...site.sim.facts.claims.values()].map(({ address, phase, holders }) => [address, phase, holders]))
     const isTagged = [...this.netbox.lists.prefixes, ...this.netbox.lists['ip-ranges']].some(({ tags }) =>
       tags?.includes(cluster.tag),
     )
@@ -371,7 +371,7 @@ export class History {
       expect([ip, records.some((one) => !isKeptCurrent(one) || one.status === 'active')]).toEqual([ip, true])
     }
     if (this.isShared) return
-    const entries = site.sim.folder.facts.reservations.get(`netbox-${cluster.pool}`)?.spec.addresses ?? []
+    const entries = site.sim.facts.reservations.get(`netbox-${cluster.pool}`)?.spec.addresses ?? []
     const blockOf = (entry: string) =>
       entry.includes('/')
         ? { prefix: entry }

@@ -24,9 +24,8 @@ const KINDS: Readonly<Record<string, ServiceWords>> = {
   pinned: { annotations: { 'metallb.io/loadBalancerIPs': at(1) } },
 }
 
-const tableOf = ({ sim }: Site) =>
-  Object.fromEntries(sim.folder.facts.services.values().map(({ name, ips }) => [name, ips.join()]))
-const movesIn = ({ sim }: Site) => [...sim.folder.facts.claims.values()].flatMap(({ move }) => move ?? [])
+const tableOf = ({ sim }: Site) => Object.fromEntries(sim.facts.services.values().map(({ name, ips }) => [name, ips.join()]))
+const movesIn = ({ sim }: Site) => [...sim.facts.claims.values()].flatMap(({ move }) => move ?? [])
 
 /** Creates the Services of two clusters in these orders. The pool has `size` addresses of each family. */
 async function rebuild(former: string, present: string, size = 9, annotations = {}) {
@@ -122,9 +121,9 @@ test('the Service that stepped aside in a full pool gets an address if the cycle
   site.sim.controllerDiesBefore('join-claim')
   await site.restore(saved, { move: true })
   expect(tableOf(site)).toEqual({ mail: '', web: at(2) })
-  const { folder } = site.sim
-  const web = JSON.parse(folder.read('service-web.yaml') ?? '')
-  folder.write('service-web.yaml', JSON.stringify({ ...web, spec: { ...web.spec, loadBalancerIP: at(2) } }))
+  const { api } = site.sim
+  const web = JSON.parse(api.read('service-web.yaml') ?? '')
+  api.write('service-web.yaml', JSON.stringify({ ...web, spec: { ...web.spec, loadBalancerIP: at(2) } }))
   site.sim.startController()
   await site.sim.after(1_000)
   expect(tableOf(site)).toEqual({ mail: at(1), web: at(2) })

@@ -88,8 +88,8 @@ describe('an address that waits for a deleted Service in a full quota', () => {
       await site.sim.after(60 * MINUTE)
       expect(site.addressesOf(name)).toEqual([])
       for (const _ of former === 'dual' ? ['ipv4', 'ipv6'] : ['ipv4']) {
-        const [, claim] = /kubectl delete addressclaim (\S+)$/.exec(site.sim.folder.events.at(-1)?.message ?? '') ?? []
-        site.sim.folder.removeState(`.clarion/controller/addressclaims/${claim}.yaml`)
+        const [, claim] = /kubectl delete addressclaim (\S+)$/.exec(site.sim.events.at(-1)?.message ?? '') ?? []
+        site.sim.api.admin.delete('AddressClaim', claim ?? '')
         await site.sim.after(1_000)
       }
       expect(site.addressesOf(name)).toHaveLength(former === 'dual' ? 2 : 1)
@@ -114,7 +114,7 @@ describe('an address that waits for a deleted Service in a full quota', () => {
     await create('http')
     await site.sim.after(6 * MINUTE)
     await create('new')
-    expect(site.sim.folder.events.at(-1)?.message).not.toContain('a restore keeps')
+    expect(site.sim.events.at(-1)?.message).not.toContain('a restore keeps')
     await create('https')
     expect(tableOf(site)).toEqual({ http: at(1), new: '', https: at(1) })
   })

@@ -42,14 +42,14 @@ beforeEach(() => {
   open({ 'ip-ranges': [RANGE], 'ip-addresses': [PRINTER] })
 })
 
-const exclusion = (pool = 'lan') => site.sim.folder.facts.reservations.get(`netbox-${pool}`)
+const exclusion = (pool = 'lan') => site.sim.facts.reservations.get(`netbox-${pool}`)
 const closed = (pool = 'lan') => exclusion(pool)?.netbox?.closed
 const records = () =>
   netbox.lists['ip-addresses'].map(({ address, status = 'active', description }) => `${address} ${status} ${description}`)
 const recordOf = (ip: string) => netbox.recordsOf(ip)[0] ?? { id: 0 }
 const connection = () =>
   ({
-    facts: site.sim.folder.facts,
+    facts: site.sim.facts,
     namespace: 'metallb-system',
     unknownNames: [],
     unread: new Map(),
@@ -380,7 +380,7 @@ describe('what operators see', () => {
     expect((await explain('shop/old')).notes).toContainEqual(
       expect.stringContaining('unavailable in NetBox: recorded for printer'),
     )
-    expect(JSON.stringify(site.sim.folder.events)).toMatch(/^(?!.*camera).*192\.0\.2\.129 is excluded/)
+    expect(JSON.stringify(site.sim.events)).toMatch(/^(?!.*camera).*192\.0\.2\.129 is excluded/)
   })
 })
 
@@ -391,7 +391,7 @@ describe('--grow', () => {
     expect((await site.pass()).notes).toEqual([expect.stringMatching(/^No pool has 192\.0\.2\.128\/29.*use --grow/)])
     await site.create('waiting', fixed('192.0.2.128'))
     await site.pass({ grow: true })
-    expect(site.sim.folder.facts.config.pools[0]?.spec.addresses).toEqual(['192.0.2.136/29', '192.0.2.128/29'])
+    expect(site.sim.facts.config.pools[0]?.spec.addresses).toEqual(['192.0.2.136/29', '192.0.2.128/29'])
     expect(site.addressesOf('waiting')).toEqual([])
   })
 

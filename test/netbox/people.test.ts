@@ -121,7 +121,7 @@ test('thousands of such records fit into the annotation', async () => {
   for (let n = 0; n < 5_000; n++) netbox.add('ip-addresses', { address: `198.18.${n >> 8}.${n & 255}/19`, tags: [1] })
   site.pool('big', ['198.18.0.0/19'])
   await site.pass()
-  const report = site.sim.folder.facts.reservations.get('netbox-big')?.netbox
+  const report = site.sim.facts.reservations.get('netbox-big')?.netbox
   expect(report && netBoxReportText(report).length).toBeLessThan(128 * 1_024)
   expect(await site.create('web')).toEqual(['198.18.19.136'])
 }, 30_000)
@@ -152,6 +152,6 @@ test('a refused write is a conflict of its own pool only', async () => {
   netbox.trouble = 'no-delete'
   await release()
   await passDaysLater()
-  const { reservations } = site.sim.folder.facts
+  const { reservations } = site.sim.facts
   expect(['lan', 'other'].map((pool) => reservations.get(`netbox-${pool}`)?.netbox?.conflictCount)).toEqual([1, 0])
 })

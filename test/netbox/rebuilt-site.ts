@@ -13,11 +13,11 @@ const KINDS: Readonly<Record<string, ServiceWords>> = {
 }
 
 export const tableOf = ({ sim }: Site) =>
-  Object.fromEntries(sim.folder.facts.services.values().map(({ name, ips }) => [name, ips.join()]))
-export const movesIn = ({ sim }: Site) => [...sim.folder.facts.claims.values()].flatMap(({ move }) => move ?? [])
+  Object.fromEntries(sim.facts.services.values().map(({ name, ips }) => [name, ips.join()]))
+export const movesIn = ({ sim }: Site) => [...sim.facts.claims.values()].flatMap(({ move }) => move ?? [])
 
 function write({ sim }: Site, apiVersion: string, kind: string, name: string, more: object): Promise<void> {
-  sim.folder.write(`${kind}-${name}.yaml`, JSON.stringify({ apiVersion, kind, metadata: { name }, ...more }))
+  sim.api.write(`${kind}-${name}.yaml`, JSON.stringify({ apiVersion, kind, metadata: { name }, ...more }))
   return sim.after(1_000)
 }
 

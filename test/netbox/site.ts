@@ -1,7 +1,6 @@
 /** A cluster for passes: the controller's real loop on a virtual clock, and the real client up to the socket of a fake NetBox. */
 import { spanText } from '@clarion/core'
-import { NETBOX_REPORT, netBoxReportText, type PlainObject, textAt } from '@clarion/kinds'
-import type { ApiAnswer, ApiRequest } from '@clarion/kube'
+import { NETBOX_REPORT, netBoxReportText } from '@clarion/kinds'
 import { NAMESPACE } from '@clarion/lab/cluster/manifests'
 import { type Simulation, simulate } from '@clarion/lab/sim/simulate'
 import { parse } from 'yaml'
@@ -9,10 +8,8 @@ import { readSaved } from '../../packages/cli/src/commands/backup/backup.ts'
 import { type RestoreTarget, restoreSaved } from '../../packages/cli/src/commands/backup/restore.ts'
 import type { RestoreReport } from '../../packages/cli/src/commands/backup/restore-report.ts'
 import { factsAfter } from '../../packages/cli/src/commands/backup/restored-facts.ts'
-import { atNextVersion } from '../../packages/folder/src/state/perform.ts'
-import { mergePatch, toMetaTime } from '../../packages/kinds/src/plain.ts'
+import { mergePatch } from '../../packages/kinds/src/plain.ts'
 import type { Saved } from '../../packages/kube/src/backup-port.ts'
-import { answered } from '../../packages/kube/src/client/failure.ts'
 import { type HttpRequest, netBoxClient, type SendHttp } from '../../packages/netbox/src/client.ts'
 import { type PassCluster, type PassOptions, type PassResult, runPass } from '../../packages/netbox/src/pass.ts'
 import { type PoolWords, poolYaml, type ServiceWords, serviceYaml } from '../sim/manifests.ts'
@@ -64,23 +61,23 @@ export const sendTo =
 
 export function openSite(netbox: FakeNetBox, { id = '1a2b3c4d', token = TOKEN, now = Date.now }: SiteOptions = {}): Site {
   const sim = simulate({ nodes: [], askEveryMs: 2 ** 30 })
-  const { folder } = sim
+  const { api, facts } = sim
   const requests: string[] = []
   const settle = () => sim.after(1_000)
-  const addressesOf = (name: string) => folder.facts.services.get(`shop/${name}`)?.ips ?? []
+  const addressesOf = (name: string) => facts.services.get(`shop/${name}`)?.ips ?? []
   const writeReservation = (metadata: { readonly name: string; readonly annotations?: object }, spec: object) =>
-    folder.write(
+    api.write(
       `${metadata.name}.yaml`,
       JSON.stringify({ apiVersion: 'clarion.dev/v1alpha1', kind: 'AddressReservation', metadata, spec }),
     )
-  const client = { request: async (request: ApiRequest) => answerFromFolder(request, sim) }
+  const client = api.network.connect('clarion', sim.clock)
   sim.startController()
 
   const clusterFor = (gate: Gate): PassCluster => ({
     id,
     namespace: NAMESPACE,
     lbClass: undefined,
-    facts: folder.facts,
+    facts,
     writeExclusion: (name, addresses, report) =>
       gate(`APPLY ${name}`, () => {
         writeReservation({ name, annotations: { [NETBOX_REPORT]: netBoxReportText(report) } }, { mode: 'Exclude', addresses })
@@ -88,8 +85,8 @@ export function openSite(netbox: FakeNetBox, { id = '1a2b3c4d', token = TOKEN, n
       }),
     growPool: ({ name, written }, more) =>
       gate(`GROW ${name}`, () => {
-        const { annotations } = parse(folder.read(`pool-${name}.yaml`) ?? '').metadata
-        folder.write(`pool-${name}.yaml`, poolYaml(name, { addresses: [...written, ...more.map(spanText)] }, annotations))
+        const { annotations } = parse(api.read(`pool-${name}.yaml`) ?? '').metadata
+        api.write(`pool-${name}.yaml`, poolYaml(name, { addresses: [...written, ...more.map(spanText)] }, annotations))
         return settle()
       }),
   })
@@ -100,27 +97,27 @@ export function openSite(netbox: FakeNetBox, { id = '1a2b3c4d', token = TOKEN, n
     requests,
     addressesOf,
     pool: (name, addresses, annotations = { 'clarion.dev/netbox-tag': 'clarion-prod' }, spec = {}) =>
-      folder.write(`pool-${name}.yaml`, poolYaml(name, { addresses, ...spec }, annotations)),
+      api.write(`pool-${name}.yaml`, poolYaml(name, { addresses, ...spec }, annotations)),
     async untagged(pool, action) {
       const file = `pool-${pool}.yaml`
-      const tagged = folder.read(file) ?? ''
-      folder.write(
+      const tagged = api.read(file) ?? ''
+      api.write(
         file,
         JSON.stringify(mergePatch(parse(tagged), { metadata: { annotations: { 'clarion.dev/netbox-tag': null } } })),
       )
       const result = await action()
-      folder.write(file, tagged)
+      api.write(file, tagged)
       return result
     },
     reserve: (name, spec) => writeReservation({ name }, spec),
     async create(name, words) {
       const service = mergePatch(parse(serviceYaml(`shop/${name}`, words)), { metadata: { uid: `${id}-${sim.clock.now()}` } })
-      folder.write(`service-${name}.yaml`, JSON.stringify(service))
+      api.write(`service-${name}.yaml`, JSON.stringify(service))
       await settle()
       return addressesOf(name)
     },
     remove(name) {
-      folder.write(`service-${name}.yaml`, undefined)
+      api.write(`service-${name}.yaml`, undefined)
       return settle()
     },
     backUp: async () => (await readSaved(client, NAMESPACE)).saved,
@@ -128,7 +125,7 @@ export function openSite(netbox: FakeNetBox, { id = '1a2b3c4d', token = TOKEN, n
       saved,
       { dryRun = false, move = false, gate = OPEN_GATE, stop = new AbortController().signal, tell = async () => {} } = {},
     ) {
-      const read = () => ({ ...factsAfter(folder.facts, [], 0), services: new Map(folder.facts.services) })
+      const read = () => ({ ...factsAfter(facts, [], 0), services: new Map(facts.services) })
       const report = await restoreSaved(saved, {
         client: { request: (request) => gate(`${request.method} ${request.path}`, () => client.request(request)) },
         facts: read(),
@@ -159,34 +156,6 @@ export function openSite(netbox: FakeNetBox, { id = '1a2b3c4d', token = TOKEN, n
       return runPass(clusterFor(noting), ask, { pools: [], dryRun: false, grow: false, now, ...options })
     },
   }
-}
-
-/** Lists and creates claims, reservations and pools, and patches and deletes claims, as an API server does. */
-export function answerFromFolder({ method, path, body }: ApiRequest, { folder, clock }: Simulation): ApiAnswer {
-  if (body === undefined) {
-    const files = [...folder.facts.reservations.keys(), ...folder.facts.config.pools.map(({ name }) => `pool-${name}`)]
-    const all: PlainObject[] = [...folder.state.values(), ...files.map((file) => parse(folder.read(`${file}.yaml`) ?? ''))]
-    const items = all.filter(({ kind, spec }) => spec !== undefined && path.includes(`/${String(kind).toLowerCase()}s?`))
-    return { ok: true, body: { metadata: { resourceVersion: '1' }, items } }
-  }
-  if (path.includes('dryRun')) return { ok: true, body }
-  const name = textAt(body, 'metadata', 'name') ?? path.split('/').at(-1)
-  const claimFile = `.clarion/controller/addressclaims/${name}.yaml`
-  const claim = folder.state.get(claimFile)
-  if (method === 'DELETE') {
-    folder.removeState(claimFile)
-    return { ok: true, body }
-  }
-  if (method === 'PATCH') {
-    if (claim === undefined) return answered(404, { reason: 'NotFound' }, undefined)
-    folder.writeState(claimFile, atNextVersion(mergePatch(claim, body), textAt(claim, 'metadata', 'resourceVersion') ?? ''))
-    return { ok: true, body }
-  }
-  if (claim !== undefined) return answered(409, { reason: 'AlreadyExists' }, undefined)
-  const metadata = { uid: `restored-${name}-${clock.now()}`, resourceVersion: '1', creationTimestamp: toMetaTime(clock.now()) }
-  if (body.kind === 'AddressClaim') folder.writeState(claimFile, mergePatch(body, { metadata }))
-  else folder.write(`${body.kind === 'IPAddressPool' ? 'pool-' : ''}${name}.yaml`, JSON.stringify(body))
-  return { ok: true, body }
 }
 
 export const writesOf = ({ requests }: Site): readonly string[] => requests.filter((one) => !one.startsWith('GET '))

@@ -17,12 +17,12 @@ const forApp = (app: string) =>
 const confirm = (token: string | undefined) => namespace(NAMESPACE, {}, { annotations: { 'clarion.dev/confirm-release': token } })
 
 const listIps = ({ facts }: Stage) => SIX.flatMap((name) => facts.services.get(`shop/${name}`)?.ips ?? [])
-const readSummary = ({ state }: Stage) =>
-  textAt(state.get('.clarion/controller/configurationstates/controller.yaml'), 'status', 'errorSummary') ?? ''
+const readSummary = ({ admin }: Stage) =>
+  textAt(admin.get('ConfigurationState', `${NAMESPACE}/controller`), 'status', 'errorSummary') ?? ''
 const findToken = (stage: Stage) => /confirm-release: (\w+)/.exec(readSummary(stage))?.[1]
 const readCondition = ({ facts }: Stage) => facts.services.get('shop/a')?.assignedCondition
-const listRecords = ({ state }: Stage) =>
-  [...state.values()].flatMap((object) => textAt(object, 'metadata', 'annotations', 'status.clarion.dev/requests') ?? [])
+const listRecords = ({ admin }: Stage) =>
+  admin.all('AddressClaim').flatMap((object) => textAt(object, 'metadata', 'annotations', 'status.clarion.dev/requests') ?? [])
 
 /** The Services of the start are established. */
 async function start(...manifests: Manifest[]) {

@@ -1,22 +1,9 @@
 /** Each case causes a refusal of Service shop/web, does what the printed remedy says, and sees the real controller give the address. */
 import type { Refusal } from '@clarion/core'
-import { familyOf } from '@clarion/inet'
-import { ImpliedLabels } from '@clarion/kinds'
 import { describe, expect, test } from '@jest/globals'
 import { decideAll } from '../../packages/diagnosis/src/cluster/decide.ts'
 import { decisionReason, lossReason } from '../../packages/diagnosis/src/reports/decision-part.ts'
-import {
-  established,
-  type Manifest,
-  NAMESPACE,
-  namespace,
-  openStage,
-  pool,
-  quota,
-  reservation,
-  type StageOptions,
-  service,
-} from './stage.ts'
+import { established, type Manifest, NAMESPACE, namespace, openStage, pool, quota, reservation, service } from './stage.ts'
 
 const [ONE, TWO, ELSEWHERE, SIX] = ['192.0.2.1', '192.0.2.2', '198.51.100.1', '2001:db8::1'] as const
 const [IPS, POOL, RESERVATION] = ['metallb.io/loadBalancerIPs', 'metallb.io/address-pool', 'clarion.dev/reservation'] as const
@@ -62,21 +49,11 @@ const FULLY_SHARED = {
   claim: { address: ONE, pool: 'lan', sharing: { key: 'key', backend: '' }, holders: SHARERS },
 }
 
-/** A folder invents the families of a Service that has no cluster IP, and the namespaces that have no manifest. */
-const inventNothing: StageOptions['amend'] = (folded) => ({
-  ...folded,
-  namespaces: new Map([...folded.namespaces].filter(([, labels]) => !(labels instanceof ImpliedLabels))),
-  services: new Map(
-    Array.from(folded.services, ([key, { view, created }]) => [
-      key,
-      { created, view: { ...view, clusterFamilies: view.clusterIps?.map(familyOf) ?? [] } },
-    ]),
-  ),
-})
+const LACKS_NAMESPACE = true
 const WITH_CLUSTER_IP = web({}, { clusterIP: '10.96.0.9' })
 
 /** The manifests are applied one by one. Each way out has words of the remedy, and the manifests that follow them. */
-type Case = readonly [cause: readonly Manifest[], waysOut: Readonly<Record<string, WayOut>>, amend?: StageOptions['amend']]
+type Case = readonly [cause: readonly Manifest[], waysOut: Readonly<Record<string, WayOut>>, lacksNamespace?: boolean]
 type WayOut = readonly Manifest[] | ((remedy: string) => readonly Manifest[])
 
 /** A text says why the refusal has no case. */
@@ -259,7 +236,7 @@ const CASES: Readonly<Record<Refusal['why'], readonly Case[] | string>> = {
   ],
   PoolChanged: [[[lan(), web(), DMZ, web({ [POOL]: 'dmz' })], NOTHING]],
   RequestChanged: [[[lan(), web(), web({ [IPS]: TWO })], NOTHING]],
-  FactsIncomplete: [[[lan(), web(), holder({}, { ports: 'none' }), web({ [IPS]: TWO })], { 'fix the objects': [RELEASED] }]],
+  FactsIncomplete: [[[lan(), web(), pool('dmz', { addresses: 'none' }), web({ [IPS]: TWO })], { 'fix the objects': [DMZ] }]],
   PoolJustGone: [[[lan(), web(), MOVED_LAN], { 'undo the change': [lan()], 'to another pool': [pool('dmz', SMALL)], wait: [] }]],
   MassReleaseHeld: [
     [
@@ -275,15 +252,15 @@ const CASES: Readonly<Record<Refusal['why'], readonly Case[] | string>> = {
   OtherAllocatorActive: [
     [[lan({ addresses: ['192.0.2.8/29'] }), ...[8, 9, 10].map(givenByOther), web()], { 'stop the other controller': [] }],
   ],
-  ConfigurationUnread: 'a folder needs no read: see test/outages/leader.test.ts',
+  ConfigurationUnread: 'this API server never fails: see test/outages/leader.test.ts',
   NoAddress: 'the allocator uses it for an empty status, and puts it into no decision',
-  RestoreUnderWay: 'a folder has no backups: see allocate/restore.test.ts',
-  NoClusterIPs: [[[lan(), web()], { 'wait for its cluster IP': [WITH_CLUSTER_IP] }, inventNothing]],
+  RestoreUnderWay: 'it needs a backup: see allocate/restore.test.ts',
+  NoClusterIPs: [[[lan(), web({}, { clusterIP: '' })], { 'wait for its cluster IP': [WITH_CLUSTER_IP] }]],
   NamespaceUnknown: [
     [
       [lan({ serviceAllocation: { namespaceSelectors: [{ matchLabels: { a: 'b' } }] } }), WITH_CLUSTER_IP],
       { 'wait until the controller has read the namespace': [namespace('shop', {}, { labels: { a: 'b' } })] },
-      inventNothing,
+      LACKS_NAMESPACE,
     ],
   ],
   AddressReleasing: [[[lan(), holder(), web({ [IPS]: ONE }), RELEASED], { 'wait a moment': [] }]],
@@ -303,7 +280,7 @@ const CASES: Readonly<Record<Refusal['why'], readonly Case[] | string>> = {
 }
 
 /** Looks for this reason in `explain` and in the controller from the last manifest on. Some last only between two writes. */
-async function causeRefusal(why: string, manifests: readonly Manifest[], amend: StageOptions['amend']) {
+async function causeRefusal(why: string, manifests: readonly Manifest[], lacksNamespace = false) {
   const around = { namespace: NAMESPACE, nodes: new Map() }
   let remedy: string | undefined
   let isWatching = false
@@ -314,10 +291,11 @@ async function causeRefusal(why: string, manifests: readonly Manifest[], amend: 
       .map((one) => one && (decisionReason(one, around) ?? lossReason(one, around)))
       .find((reason) => reason?.why === why)?.remedy
   }
-  const stage = openStage({ amend, beforeWrite: explain })
+  const stage = openStage({ beforeWrite: explain })
   for (const manifest of manifests.slice(0, -1)) await stage.apply([manifest], 1_000)
   isWatching = true
   const applied = stage.apply(manifests.slice(-1), 1_000)
+  if (lacksNamespace) stage.admin.delete('Namespace', 'shop')
   explain()
   await applied
   explain()
@@ -327,14 +305,14 @@ async function causeRefusal(why: string, manifests: readonly Manifest[], amend: 
 
 for (const [why, cases] of Object.entries(CASES)) {
   if (typeof cases === 'string') continue
-  const rows = cases.flatMap(([cause, waysOut, amend]) =>
-    Object.entries(waysOut).map(([words, way]) => [words, cause, way, amend] as const),
+  const rows = cases.flatMap(([cause, waysOut, lacksNamespace]) =>
+    Object.entries(waysOut).map(([words, way]) => [words, cause, way, lacksNamespace] as const),
   )
   describe(why, () => {
     test.each(rows)(
       '%s',
-      async (words, cause, way, amend) => {
-        const { stage, remedy } = await causeRefusal(why, cause, amend)
+      async (words, cause, way, lacksNamespace) => {
+        const { stage, remedy } = await causeRefusal(why, cause, lacksNamespace)
         expect(remedy).toContain(words)
         await stage.apply(typeof way === 'function' ? way(remedy) : way, words.startsWith('wait') ? 700_000 : 90_000)
         expect(stage.decisions().get('shop/web')).toMatchObject({

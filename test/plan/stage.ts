@@ -5,15 +5,15 @@ import type { ClusterFacts } from '@clarion/cluster'
 import type { Decision, ServiceKey } from '@clarion/core'
 import { factsOf } from '@clarion/folder'
 import { parseIp } from '@clarion/inet'
-import { startController } from '@clarion/lab/sim/controller'
-import { type SimFolder, simFolder } from '@clarion/lab/sim/folder'
+import type { SimAdmin } from '@clarion/lab/sim/api/admin'
+import { followFacts, InstantApi } from '@clarion/lab/sim/api/instant-api'
+import { type SimController, startController } from '@clarion/lab/sim/controller'
 import { leash } from '@clarion/lab/sim/leash'
 import { simLog } from '@clarion/lab/sim/log'
 import { compareClusters } from '../../packages/cli/src/commands/plan/compare.ts'
 import { overlay } from '../../packages/cli/src/commands/plan/overlay.ts'
 import type { PlanReport } from '../../packages/cli/src/commands/plan/report.ts'
 import { writtenFamilies } from '../../packages/cli/src/commands/plan/written-families.ts'
-import { claimFile } from '../../packages/folder/src/state/state-files.ts'
 import { claimName } from '../../packages/kinds/src/clarion/address-claim.ts'
 import type { PlainObject } from '../../packages/kinds/src/plain.ts'
 import { parseYaml } from '../../packages/kinds/src/yaml/parse-yaml.ts'
@@ -50,7 +50,8 @@ export const quota = kindOf('clarion.dev/v1alpha1', 'AddressQuota', undefined, {
 
 export const idOf = ({ kind, metadata }: Manifest): string => `${kind}-${metadata.name}`
 
-export interface Stage extends Pick<SimFolder, 'state'> {
+export interface Stage {
+  readonly admin: SimAdmin
   readonly facts: ClusterFacts
   decisions(): ReadonlyMap<ServiceKey, Decision>
   now(): number
@@ -60,57 +61,49 @@ export interface Stage extends Pick<SimFolder, 'state'> {
   plan(manifests: readonly Manifest[]): PlanReport
 }
 
-function writeClaim(folder: SimFolder, spec: NonNullable<Manifest['claim']>): void {
-  const ip = parseIp(spec.address) ?? assert.fail(spec.address)
-  const metadata = { name: claimName(ip), uid: ip, resourceVersion: '1' }
-  folder.writeState(claimFile(ip), {
-    apiVersion: 'clarion.dev/v1alpha1',
-    kind: 'AddressClaim',
-    metadata,
-    spec,
-    status: { phase: 'Assigned' },
-  })
+function writeClaim(admin: SimAdmin, spec: NonNullable<Manifest['claim']>): void {
+  const name = claimName(parseIp(spec.address) ?? assert.fail(spec.address))
+  admin.create('AddressClaim', name, { spec, status: { phase: 'Assigned' } })
 }
 
 export interface StageOptions {
-  readonly amend?: Parameters<typeof simFolder>[1]
   readonly beforeWrite?: () => void
   readonly onLog?: (line: object) => void
 }
 
-export function openStage({ amend, beforeWrite, onLog = () => {} }: StageOptions = {}): Stage {
+export function openStage({ beforeWrite, onLog = () => {} }: StageOptions = {}): Stage {
   const clock = virtualClock(Date.parse('2026-05-01T10:00:00Z'))
-  const folder = simFolder(clock, amend)
-  const { facts } = folder
+  const api = new InstantApi(clock)
+  const facts = followFacts(api.server)
   const log = simLog('controller', clock.now, onLog)
-  const { decisions } = startController({
-    cluster: folder.open('controller', clock, () => {
-      beforeWrite?.()
-      return true
-    }),
-    clock: leash(clock),
-    random: () => 0.5,
-    log,
+  const cluster = api.openForController(clock, log)
+  const perform: typeof cluster.perform = (effect, isCurrent) => {
+    beforeWrite?.()
+    return cluster.perform(effect, isCurrent)
+  }
+  let controller: SimController | undefined
+  void cluster.synced.then(() => {
+    controller = startController({ cluster: { ...cluster, perform }, clock: leash(clock), random: () => 0.5, log })
   })
   const ages = new Map<string, string>()
   return {
     facts,
-    state: folder.state,
-    decisions,
+    admin: api.admin,
+    decisions: () => controller?.decisions() ?? new Map(),
     now: clock.now,
     async apply(manifests, ms = SETTLED_MS) {
       for (const { claim, ...manifest } of manifests) {
-        if (claim !== undefined) writeClaim(folder, claim)
+        if (claim !== undefined) writeClaim(api.admin, claim)
         const id = idOf(manifest)
         const creationTimestamp =
           ages.get(id) ?? manifest.metadata.creationTimestamp ?? new Date(clock.now() + ages.size).toISOString()
         ages.set(id, creationTimestamp)
-        folder.write(id, JSON.stringify({ ...manifest, metadata: { ...manifest.metadata, creationTimestamp } }))
+        api.write(id, JSON.stringify({ ...manifest, metadata: { ...manifest.metadata, creationTimestamp } }))
       }
       await clock.pass(ms)
     },
     async remove(manifests, ms = SETTLED_MS) {
-      for (const manifest of manifests) folder.write(idOf(manifest), undefined)
+      for (const manifest of manifests) api.write(idOf(manifest), undefined)
       await clock.pass(ms)
     },
     plan(manifests) {

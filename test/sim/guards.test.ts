@@ -1,32 +1,31 @@
-/** The guards of the controller, on its real loop and a folder in memory: mass releases are held, another allocator is left alone. */
+/** The guards of the controller, on its real loop and an API server in memory: mass releases are held, another allocator is left alone. */
 
 import { type Simulation, simulate } from '@clarion/lab/sim/simulate'
 import { ipOf } from '@clarion/lab/sim/speaker'
 import { beforeEach, describe, expect, test } from '@jest/globals'
 import { stringify } from 'yaml'
-import { claimFile, serviceFile } from '../../packages/folder/src/state/state-files.ts'
-import { claimObject } from '../../packages/kinds/src/clarion/address-claim.ts'
+import { claimName, claimObject } from '../../packages/kinds/src/clarion/address-claim.ts'
 import * as manifests from './manifests.ts'
 
 const NAMES = ['a', 'b', 'c', 'd', 'e', 'f']
-const CONTROLLER_STATE = '.clarion/controller/configurationstates/controller.yaml'
 
 let sim: Simulation
 
 beforeEach(() => {
   sim = simulate({ nodes: [] })
-  sim.clock.sleep(2 * 3_600_000) // A Service without a date counts as created at 0, so all are established.
+  sim.clock.sleep(2 * 3_600_000)
 })
 
 const settle = () => sim.after(1_000)
 const addPool = (name: string, ...addresses: readonly string[]) =>
-  sim.folder.write(`pool-${name}.yaml`, manifests.poolYaml(name, { addresses }))
-const removePool = (name: string) => sim.folder.write(`pool-${name}.yaml`, undefined)
+  sim.api.write(`pool-${name}.yaml`, manifests.poolYaml(name, { addresses }))
+const removePool = (name: string) => sim.api.write(`pool-${name}.yaml`, undefined)
+/** All Services are two hours old, and so established. */
 const addService = (name: string, words: manifests.ServiceWords = {}) =>
-  sim.folder.write(`service-${name}.yaml`, manifests.serviceYaml(`shop/${name}`, words))
-const removeService = (name: string) => sim.folder.write(`service-${name}.yaml`, undefined)
+  sim.api.write(`service-${name}.yaml`, manifests.serviceYaml(`shop/${name}`, { ...words, createdAt: 0 }))
+const removeService = (name: string) => sim.api.write(`service-${name}.yaml`, undefined)
 const confirm = (token: string) =>
-  sim.folder.write(
+  sim.api.write(
     'namespace.yaml',
     stringify({
       apiVersion: 'v1',
@@ -37,18 +36,16 @@ const confirm = (token: string) =>
 
 /** Names and addresses of all Services with an address. */
 const shown = () =>
-  [...sim.folder.facts.services.values()].filter(({ ips }) => ips.length > 0).map(({ name, ips }) => [name, ...ips].join(' '))
+  [...sim.facts.services.values()].filter(({ ips }) => ips.length > 0).map(({ name, ips }) => [name, ...ips].join(' '))
 const claimed = () =>
-  [...sim.folder.facts.claims.values()]
-    .flatMap(({ address, holders: [first] }) => (first ? `${first.service} ${address}` : []))
-    .sort()
+  [...sim.facts.claims.values()].flatMap(({ address, holders: [first] }) => (first ? `${first.service} ${address}` : [])).sort()
 const why = (name: string) => {
   const decision = sim.decisions().get(`shop/${name}`)
   return decision?.decision === 'Refused' ? decision.refusal.why : decision?.decision
 }
-const eventsOf = (reason: string) => sim.folder.operatorEvents.filter((event) => event.reason === reason)
+const eventsOf = (reason: string) => sim.operatorEvents.filter((event) => event.reason === reason)
 const logged = (event: string) => sim.lines.filter(({ fields }) => fields.event === event)
-const state = () => JSON.stringify(sim.folder.state.get(CONTROLLER_STATE)?.status)
+const state = () => JSON.stringify(sim.api.admin.get('ConfigurationState', 'metallb-system/controller')?.status)
 const token = () => String(logged('MassReleaseHeld').at(-1)?.fields.token)
 
 const allOfThem = NAMES.map((name, i) => `${name} 192.0.2.${i + 1}`)
@@ -84,7 +81,7 @@ describe('mass release', () => {
     ])
   })
 
-  const warned = () => sim.folder.events.filter(({ reason }) => reason === 'MassReleaseHeld')
+  const warned = () => sim.events.filter(({ reason }) => reason === 'MassReleaseHeld')
 
   test('the Warning of each held Service has the command that confirms the release, also after the hold has shrunk', async () => {
     addPool('web', '198.51.100.1-198.51.100.9')
@@ -144,7 +141,7 @@ describe('mass release', () => {
 
   test('statuses without claims, as MetalLB leaves them, are protected in the first pass', async () => {
     sim.stopController()
-    for (const ip of NAMES.map((_, i) => ipOf(`192.0.2.${i + 1}`))) sim.folder.removeState(claimFile(ip))
+    for (const ip of NAMES.map((_, i) => ipOf(`192.0.2.${i + 1}`))) sim.api.admin.delete('AddressClaim', claimName(ip))
     removePool('web')
     sim.startController()
     await settle()
@@ -174,7 +171,7 @@ describe('mass release', () => {
     const reserve = (...addresses: string[]) => {
       const spec = { mode: 'Static', addresses, autoBindNamespaces: ['shop'] }
       const object = { apiVersion: 'clarion.dev/v1alpha1', kind: 'AddressReservation', metadata: { name: 'team' }, spec }
-      sim.folder.write('team.yaml', JSON.stringify(object))
+      sim.api.write('team.yaml', JSON.stringify(object))
       addPool('web', ...addresses)
     }
     reserve('192.0.2.0/24')
@@ -238,7 +235,7 @@ describe('a held Service with another load balancer’s IPs', () => {
     addService('g', g)
     sim.startController()
     await sim.after(5_000)
-    return sim.folder.events.find(({ reason, service }) => reason === 'MassReleaseHeld' && service === 'shop/g')?.message
+    return sim.events.find(({ reason, service }) => reason === 'MassReleaseHeld' && service === 'shop/g')?.message
   }
 
   test.each([
@@ -276,7 +273,7 @@ describe('a held Service with another load balancer’s IPs', () => {
     addService('g', { ...halfFollowed, status: before.status })
     await sim.after(12_000)
     expect([why('g'), shown().at(-1)]).toEqual(['MassReleaseHeld', ['g', ...before.status].join(' ')])
-    expect(sim.folder.events.findLast(({ service }) => service === 'shop/g')?.message).toContain('Its request is refused')
+    expect(sim.events.findLast(({ service }) => service === 'shop/g')?.message).toContain('Its request is refused')
 
     addService('g', { ...followed, status: before.status })
     await settle()
@@ -300,18 +297,13 @@ describe('a held Service with another load balancer’s IPs', () => {
 })
 
 /** MetalLB's controller: one write of status and annotation, and no claim. */
-const foreign = (name: string, ip: string, annotated = true) =>
-  sim.folder.writeState(serviceFile(`shop/${name}`), {
-    apiVersion: 'v1',
-    kind: 'Service',
-    metadata: {
-      name,
-      namespace: 'shop',
-      uid: '',
-      ...(annotated ? { annotations: { 'metallb.io/ip-allocated-from-pool': 'web' } } : {}),
-    },
+function foreign(name: string, ip: string): void {
+  const body = {
+    metadata: { annotations: { 'metallb.io/ip-allocated-from-pool': 'web' } },
     status: { loadBalancer: { ingress: [{ ip }] } },
-  })
+  }
+  sim.api.server.answer({ method: 'PATCH', path: `/api/v1/namespaces/shop/services/${name}/status`, body })
+}
 
 describe('another allocator', () => {
   beforeEach(async () => {
@@ -373,13 +365,7 @@ describe('another allocator', () => {
       foreign(name, `192.0.2.${9 - i}`)
       await settle()
     }
-    for (const name of NAMES)
-      sim.folder.writeState(serviceFile(`shop/${name}`), {
-        apiVersion: 'v1',
-        kind: 'Service',
-        metadata: { name, namespace: 'shop' },
-        status: {},
-      })
+    for (const name of NAMES) sim.api.admin.patchStatus('Service', `shop/${name}`, { loadBalancer: { ingress: null } })
     await settle()
     expect(logged('OtherAllocatorActive')).toEqual([])
     expect(shown()).toHaveLength(6)
@@ -389,16 +375,13 @@ describe('another allocator', () => {
     for (const [i, name] of NAMES.entries()) {
       const address = ipOf(`192.0.2.${9 - i}`)
       addService(name)
-      const serviceUid = sim.folder.facts.services.get(`shop/${name}`)?.uid ?? ''
+      const serviceUid = sim.facts.services.get(`shop/${name}`)?.uid ?? ''
       const claim = claimObject(
         { do: 'claim-address', address, pool: 'web', service: `shop/${name}`, serviceUid, sharing: undefined, ports: [] },
         0,
       )
       foreign(name, address)
-      sim.folder.writeState(claimFile(address), {
-        ...claim,
-        metadata: { ...Object(claim.metadata), uid: `c${i}`, resourceVersion: '1' },
-      })
+      sim.api.admin.create('AddressClaim', claimName(address), claim)
       await settle()
     }
     expect(shown()).toEqual(NAMES.map((name, i) => `${name} 192.0.2.${9 - i}`))

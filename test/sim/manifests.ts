@@ -46,14 +46,24 @@ export interface ServiceWords {
   readonly annotations?: Plain
   readonly spec?: Plain
   readonly status?: readonly string[]
+  /** The time of its creation, by default the present. */
+  readonly createdAt?: number
 }
 
 /** `key` is namespace/name. */
-export const serviceYaml = (key: string, { labels = {}, annotations = {}, spec = {}, status }: ServiceWords = {}): string =>
+export const serviceYaml = (
+  key: string,
+  { labels = {}, annotations = {}, spec = {}, status, createdAt }: ServiceWords = {},
+): string =>
   yaml({
     apiVersion: 'v1',
     kind: 'Service',
-    metadata: { ...named(key), labels, annotations },
+    metadata: {
+      ...named(key),
+      labels,
+      annotations,
+      ...(createdAt !== undefined && { creationTimestamp: new Date(createdAt).toISOString() }),
+    },
     spec: { type: 'LoadBalancer', ports: [{ port: 80 }], ...spec },
     ...(status === undefined ? {} : { status: { loadBalancer: { ingress: status.map((ip) => ({ ip })) } } }),
   })

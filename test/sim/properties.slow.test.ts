@@ -67,8 +67,8 @@ async function open(seed: number, askEveryMs: number, heartbeats: boolean): Prom
     endpoints: new Map(),
     sides: [NAMES],
   }
-  sim.folder.write('pool.yaml', manifests.poolYaml('web', { addresses: ['192.0.2.40-192.0.2.49'] }))
-  sim.folder.write('advertisement.yaml', manifests.advertisementYaml('web', {}))
+  sim.api.write('pool.yaml', manifests.poolYaml('web', { addresses: ['192.0.2.40-192.0.2.49'] }))
+  sim.api.write('advertisement.yaml', manifests.advertisementYaml('web', {}))
   for (const name of NAMES) writeNode(sim, model, name)
   for (const each of KEYS) {
     play(sim, model, { do: 'service', key: each, local: false })
@@ -81,10 +81,7 @@ async function open(seed: number, askEveryMs: number, heartbeats: boolean): Prom
 }
 
 function writeNode(sim: Simulation, { excluded }: Model, name: string): void {
-  sim.folder.write(
-    `node-${name}.yaml`,
-    manifests.nodeYaml(name, sim.nodes.get(name)?.ip ?? '', excluded.has(name) ? EXCLUDED : {}),
-  )
+  sim.api.write(`node-${name}.yaml`, manifests.nodeYaml(name, sim.nodes.get(name)?.ip ?? '', excluded.has(name) ? EXCLUDED : {}))
 }
 
 /** Events of nodes are reversible: a pulled cable is plugged in, a dead speaker starts. */
@@ -106,17 +103,17 @@ function play(sim: Simulation, model: Model, act: Act): void {
       return
     case 'endpoints':
       model.endpoints.set(act.key, act.on)
-      sim.folder.write(`endpoints-${act.key.replace('/', '-')}.yaml`, manifests.endpointsYaml(act.key, act.on))
+      sim.api.write(`endpoints-${act.key.replace('/', '-')}.yaml`, manifests.endpointsYaml(act.key, act.on))
       return
     case 'service': {
       const spec = { externalTrafficPolicy: act.local ? 'Local' : 'Cluster' }
       model.services.set(act.key, { local: act.local })
-      sim.folder.write(`service-${act.key.replace('/', '-')}.yaml`, manifests.serviceYaml(act.key, { spec }))
+      sim.api.write(`service-${act.key.replace('/', '-')}.yaml`, manifests.serviceYaml(act.key, { spec }))
       return
     }
     case 'delete':
       model.services.delete(act.key)
-      sim.folder.write(`service-${act.key.replace('/', '-')}.yaml`, undefined)
+      sim.api.write(`service-${act.key.replace('/', '-')}.yaml`, undefined)
       return
     case 'partition':
       model.sides = [act.side, NAMES.filter((name) => !act.side.includes(name))]
@@ -171,13 +168,13 @@ async function answerers(sim: Simulation, ip: string): Promise<readonly string[]
 }
 
 async function expectWinners(sim: Simulation, model: Model): Promise<void> {
-  expect([...sim.folder.facts.services.keys()].sort()).toEqual([...model.services.keys()].sort())
-  const given = [...sim.folder.facts.services.values()].flatMap((service) => service.ips)
+  expect([...sim.facts.services.keys()].sort()).toEqual([...model.services.keys()].sort())
+  const given = [...sim.facts.services.values()].flatMap((service) => service.ips)
   expect(new Set(given).size).toBe(model.services.size) // every Service has one, and none has another's
-  expect(
-    [...sim.folder.facts.claims.values()].flatMap(({ address, phase }) => (phase === 'Resting' ? [] : address)).sort(),
-  ).toEqual([...given].sort())
-  for (const [key, { ips }] of sim.folder.facts.services) {
+  expect([...sim.facts.claims.values()].flatMap(({ address, phase }) => (phase === 'Resting' ? [] : address)).sort()).toEqual(
+    [...given].sort(),
+  )
+  for (const [key, { ips }] of sim.facts.services) {
     for (const ip of ips) {
       const elected = winners(model, key, ip)
       const oneOfThem = elected.length === 0 ? [] : [expect.stringMatching(`^(${elected.join('|')})$`)]

@@ -1,4 +1,4 @@
-/** Reservations and quotas on the controller's real loop and a folder in memory: addresses, choices, writes and events. */
+/** Reservations and quotas on the controller's real loop and an API server in memory: addresses, choices, writes and events. */
 
 import { type Simulation, simulate } from '@clarion/lab/sim/simulate'
 import { beforeEach, describe, expect, test } from '@jest/globals'
@@ -6,33 +6,32 @@ import { stringify } from 'yaml'
 import { isPlainObject, type PlainObject } from '../../packages/kinds/src/plain.ts'
 import * as manifests from './manifests.ts'
 
-const RESERVATIONS = '.clarion/controller/addressreservations'
-const QUOTAS = '.clarion/controller/addressquotas'
-
 let sim: Simulation
 
 beforeEach(() => {
   sim = simulate({ nodes: [] })
-  sim.folder.write('pool.yaml', manifests.poolYaml('web', { addresses: ['192.0.2.0/29'] }))
+  sim.api.write('pool.yaml', manifests.poolYaml('web', { addresses: ['192.0.2.0/29'] }))
 })
 
 const settle = () => sim.after(2_000)
 const write = (kind: string, name: string, spec: object) =>
-  sim.folder.write(`${kind}-${name}.yaml`, stringify({ apiVersion: 'clarion.dev/v1alpha1', kind, metadata: { name }, spec }))
+  sim.api.write(`${kind}-${name}.yaml`, stringify({ apiVersion: 'clarion.dev/v1alpha1', kind, metadata: { name }, spec }))
 const reserve = (name: string, spec: object) => write('AddressReservation', name, { mode: 'Static', ...spec })
 const limit = (name: string, spec: object) =>
   write('AddressQuota', name, { scope: 'EachNamespace', namespaces: ['shop'], ...spec })
-const remove = (kind: string, name: string) => sim.folder.write(`${kind}-${name}.yaml`, undefined)
+const remove = (kind: string, name: string) => sim.api.write(`${kind}-${name}.yaml`, undefined)
 const addService = (name: string, words: manifests.ServiceWords = {}) =>
-  sim.folder.write(`service-${name}.yaml`, manifests.serviceYaml(`shop/${name}`, words))
-const removeService = (name: string) => sim.folder.write(`service-${name}.yaml`, undefined)
-const shown = (name: string) => sim.folder.facts.services.get(`shop/${name}`)?.ips.join(' ')
-const status = (file: string): PlainObject => {
-  const written = sim.folder.state.get(`${file}.yaml`)?.status
+  sim.api.write(`service-${name}.yaml`, manifests.serviceYaml(`shop/${name}`, words))
+const removeService = (name: string) => sim.api.write(`service-${name}.yaml`, undefined)
+const shown = (name: string) => sim.facts.services.get(`shop/${name}`)?.ips.join(' ')
+const readVip = () => sim.api.admin.get('AddressReservation', 'vip')
+const readTeam = () => sim.api.admin.get('AddressQuota', 'team')
+const status = (object: PlainObject | undefined): PlainObject => {
+  const written = object?.status
   return isPlainObject(written) ? written : {}
 }
-const reasons = (file: string) => {
-  const { conditions } = status(file)
+const reasons = (object: PlainObject | undefined) => {
+  const { conditions } = status(object)
   const all = Array.isArray(conditions) ? conditions.filter(isPlainObject) : []
   return Object.fromEntries(all.map(({ type, reason }) => [String(type), reason]))
 }
@@ -46,14 +45,14 @@ describe('a reservation', () => {
     reserve('vip', { fromPool: { pool: 'web', ipv4: 2 }, allow: [{ namespaces: ['shop'] }] })
     await settle()
     expect(shown('a')).toBe('192.0.2.0')
-    expect(status(`${RESERVATIONS}/vip`).chosen).toEqual(['192.0.2.2', '192.0.2.3'])
-    expect(reasons(`${RESERVATIONS}/vip`)).toEqual({ Ready: 'InForce', Conflict: 'NoConflict' })
+    expect(status(readVip()).chosen).toEqual(['192.0.2.2', '192.0.2.3'])
+    expect(reasons(readVip())).toEqual({ Ready: 'InForce', Conflict: 'NoConflict' })
     removeService('a')
     await settle()
     addService('b')
     await settle()
     expect(shown('b')).toBe('192.0.2.4')
-    expect(status(`${RESERVATIONS}/vip`).chosen).toEqual(['192.0.2.2', '192.0.2.3'])
+    expect(status(readVip()).chosen).toEqual(['192.0.2.2', '192.0.2.3'])
   })
 
   test('keeps its chosen addresses over a restart, and no Service gets them meanwhile', async () => {
@@ -64,7 +63,7 @@ describe('a reservation', () => {
     addService('a')
     sim.startController()
     await settle()
-    expect([status(`${RESERVATIONS}/vip`).chosen, shown('a')]).toEqual([['192.0.2.0'], '192.0.2.1'])
+    expect([status(readVip()).chosen, shown('a')]).toEqual([['192.0.2.0'], '192.0.2.1'])
   })
 
   test('gives no address that its status does not have', async () => {
@@ -73,36 +72,33 @@ describe('a reservation', () => {
     reserve('vip', { fromPool: { pool: 'web', ipv4: 1 }, allow: [{ namespaces: ['shop'] }] })
     addService('a', { annotations: { 'clarion.dev/reservation': 'vip' } })
     await sim.after(100) // less than a batch
-    expect([shown('a'), status(`${RESERVATIONS}/vip`).chosen]).toEqual(['192.0.2.0', ['192.0.2.0']])
+    expect([shown('a'), status(readVip()).chosen]).toEqual(['192.0.2.0', ['192.0.2.0']])
   })
 
   test('that wants more addresses than the pool has reports it, and chooses when there are more', async () => {
     reserve('vip', { fromPool: { pool: 'late', ipv4: 2 } })
     sim.startController()
     await settle()
-    expect(reasons(`${RESERVATIONS}/vip`).Ready).toBe('PoolUnknown')
-    sim.folder.write('late.yaml', manifests.poolYaml('late', { addresses: ['198.51.100.1/32'] }))
+    expect(reasons(readVip()).Ready).toBe('PoolUnknown')
+    sim.api.write('late.yaml', manifests.poolYaml('late', { addresses: ['198.51.100.1/32'] }))
     await settle()
-    expect([reasons(`${RESERVATIONS}/vip`).Ready, status(`${RESERVATIONS}/vip`).chosen]).toEqual([
-      'PoolExhausted',
-      ['198.51.100.1'],
-    ])
-    sim.folder.write('late.yaml', manifests.poolYaml('late', { addresses: ['198.51.100.1/32', '198.51.100.9/32'] }))
+    expect([reasons(readVip()).Ready, status(readVip()).chosen]).toEqual(['PoolExhausted', ['198.51.100.1']])
+    sim.api.write('late.yaml', manifests.poolYaml('late', { addresses: ['198.51.100.1/32', '198.51.100.9/32'] }))
     await settle()
-    expect(status(`${RESERVATIONS}/vip`).chosen).toEqual(['198.51.100.1', '198.51.100.9'])
-    expect(reasons(`${RESERVATIONS}/vip`).Ready).toBe('InForce')
+    expect(status(readVip()).chosen).toEqual(['198.51.100.1', '198.51.100.9'])
+    expect(reasons(readVip()).Ready).toBe('InForce')
   })
 
   test('lists the holders of its addresses, and follows changes', async () => {
     reserve('vip', { addresses: ['192.0.2.5'], autoBind: [{ namespace: 'shop', name: 'a' }] })
     sim.startController()
     await settle()
-    const row = () => status(`${RESERVATIONS}/vip`).addresses
-    expect([row(), status(`${RESERVATIONS}/vip`).heldBy]).toEqual([[{ address: '192.0.2.5', state: 'Free' }], undefined])
+    const row = () => status(readVip()).addresses
+    expect([row(), status(readVip()).heldBy]).toEqual([[{ address: '192.0.2.5', state: 'Free' }], undefined])
     addService('a')
     await settle()
     const holder = { namespace: 'shop', name: 'a' }
-    expect([row(), status(`${RESERVATIONS}/vip`).heldBy]).toEqual([[{ address: '192.0.2.5', state: 'Bound', holder }], 'shop/a'])
+    expect([row(), status(readVip()).heldBy]).toEqual([[{ address: '192.0.2.5', state: 'Bound', holder }], 'shop/a'])
     reserve('vip', { addresses: ['192.0.2.5'] })
     await settle()
     expect(row()).toEqual([{ address: '192.0.2.5', state: 'HeldByOther', holder }])
@@ -117,7 +113,7 @@ describe('a reservation', () => {
     remove('AddressReservation', 'vip')
     await settle()
     expect(shown('a')).toBe('192.0.2.5')
-    const warnings = sim.folder.operatorEvents.filter(({ reason }) => reason === 'ReservationDeleted')
+    const warnings = sim.operatorEvents.filter(({ reason }) => reason === 'ReservationDeleted')
     expect(warnings.map(({ type, message }) => [type, message])).toEqual([
       ['Warning', expect.stringContaining('192.0.2.5 (shop/a)')],
     ])
@@ -140,9 +136,9 @@ describe('a reservation', () => {
     reserve('vip', { addresses: ['192.0.2.5'], expires: new Date(60_000).toISOString() })
     sim.startController()
     await settle()
-    expect(reasons(`${RESERVATIONS}/vip`).Ready).toBe('InForce')
+    expect(reasons(readVip()).Ready).toBe('InForce')
     await sim.after(60_000)
-    expect(reasons(`${RESERVATIONS}/vip`).Ready).toBe('ReservationExpired')
+    expect(reasons(readVip()).Ready).toBe('ReservationExpired')
   })
 
   test('with a fault is named in its condition and in the log, and stays closed', async () => {
@@ -150,7 +146,7 @@ describe('a reservation', () => {
     addService('a')
     sim.startController()
     await settle()
-    expect(reasons(`${RESERVATIONS}/vip`).Ready).toBe('AddressInvalid')
+    expect(reasons(readVip()).Ready).toBe('AddressInvalid')
     expect(sim.lines.filter(({ fields }) => fields.fault === 'AddressInvalid')).toHaveLength(1)
     expect(shown('a')).toBe('192.0.2.1')
   })
@@ -164,13 +160,13 @@ describe('a quota', () => {
     sim.startController()
     await settle()
     expect([shown('a'), shown('b')]).toEqual(['192.0.2.0', ''])
-    expect(status(`${QUOTAS}/team`).used).toEqual([{ namespace: 'shop', ipv4: 1, ipv6: 0 }])
+    expect(status(readTeam()).used).toEqual([{ namespace: 'shop', ipv4: 1, ipv6: 0 }])
     limit('team', { ipv4: 2 })
     await settle()
     expect(shown('b')).toBe('192.0.2.1')
     limit('team', { ipv4: 1 })
     await settle()
-    expect([shown('a'), shown('b'), reasons(`${QUOTAS}/team`)]).toEqual([
+    expect([shown('a'), shown('b'), reasons(readTeam())]).toEqual([
       '192.0.2.0',
       '192.0.2.1',
       { Ready: 'InForce', Exceeded: 'LimitPassed' },
@@ -196,10 +192,10 @@ test('statuses are written on change only', async () => {
   limit('team', { ipv4: 5 })
   sim.startController()
   await settle()
-  const before = [sim.folder.state.get(`${RESERVATIONS}/vip.yaml`), sim.folder.state.get(`${QUOTAS}/team.yaml`)]
-  sim.folder.write('other.yaml', manifests.poolYaml('other', { addresses: ['198.51.100.0/24'] }))
+  const before = [readVip(), readTeam()]
+  sim.api.write('other.yaml', manifests.poolYaml('other', { addresses: ['198.51.100.0/24'] }))
   await settle()
-  const after = [sim.folder.state.get(`${RESERVATIONS}/vip.yaml`), sim.folder.state.get(`${QUOTAS}/team.yaml`)]
+  const after = [readVip(), readTeam()]
   expect(after[0]).toBe(before[0])
   expect(after[1]).toBe(before[1])
   expect(before).not.toContain(undefined)

@@ -34,13 +34,13 @@ export async function openScrapedCluster(lateMs: number): Promise<ScrapedCluster
     lateMs,
     metrics: { controller, speakers },
   })
-  const { folder } = sim
-  folder.write('secret.yaml', manifests.gossipSecret('0123456789abcdef'))
-  folder.write('pool.yaml', manifests.poolYaml('lan', { addresses: ['192.0.2.16/28'] }))
-  folder.write('advertisement.yaml', manifests.advertisementYaml('lan', {}))
-  for (const { name, ip } of sim.nodes.values()) folder.write(`${name}.yaml`, manifests.nodeYaml(name, ip))
+  const { api } = sim
+  api.write('secret.yaml', manifests.gossipSecret('0123456789abcdef'))
+  api.write('pool.yaml', manifests.poolYaml('lan', { addresses: ['192.0.2.16/28'] }))
+  api.write('advertisement.yaml', manifests.advertisementYaml('lan', {}))
+  for (const { name, ip } of sim.nodes.values()) api.write(`${name}.yaml`, manifests.nodeYaml(name, ip))
   for (const [i, key] of SERVICES.entries())
-    folder.write(`service-${i}.yaml`, `${manifests.serviceYaml(key)}---\n${manifests.endpointsYaml(key, NODES)}`)
+    api.write(`service-${i}.yaml`, `${manifests.serviceYaml(key)}---\n${manifests.endpointsYaml(key, NODES)}`)
   sim.startController()
   startMarker(sim, controller)
   for (const node of NODES) sim.startSpeaker(node)
@@ -55,12 +55,12 @@ export async function openScrapedCluster(lateMs: number): Promise<ScrapedCluster
 }
 
 /** The first Service has a pod on each node. The API server refuses the first mark, and accepts the next. */
-function startMarker({ folder, nodes, clock }: Simulation, metrics: ControllerMetrics): Marker {
+function startMarker({ api, facts: { services }, nodes, clock }: Simulation, metrics: ControllerMetrics): Marker {
   const [service = ''] = SERVICES
   const marked = new Set<string>()
   let writes = 0
   const reportOf = (node: string): readonly string[] =>
-    readLostNodes(folder.state.entries().find(([path]) => path.endsWith(`/configurationstates/speaker-${node}.yaml`))?.[1]) ?? []
+    readLostNodes(api.admin.get('ConfigurationState', `metallb-system/speaker-${node}`)) ?? []
   const facts = (): MarkingFacts => {
     const backends = NODES.map((node) => ({
       node,
@@ -71,7 +71,7 @@ function startMarker({ folder, nodes, clock }: Simulation, metrics: ControllerMe
       reports: new Map(NODES.map((node) => [node, reportOf(node)])),
       speakers: new Map(Array.from(nodes, ([node, { ip }]) => [node, { node, ip }])),
       nodes: new Map(),
-      services: folder.facts.services,
+      services,
       slices: new Map([[service, { service, ports: ['IPv4/'], backends }]]),
       isStale: false,
     }

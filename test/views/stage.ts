@@ -4,8 +4,8 @@
  */
 import { addAbortSignal, pipeline, Readable, Transform } from 'node:stream'
 import { NAMESPACE } from '@clarion/lab/cluster/manifests'
+import { followFacts, InstantApi } from '@clarion/lab/sim/api/instant-api'
 import { dice } from '@clarion/lab/sim/dice'
-import { simFolder } from '@clarion/lab/sim/folder'
 import { type Leash, leash } from '@clarion/lab/sim/leash'
 import { simLog } from '@clarion/lab/sim/log'
 import { ipOf, type SimSpeaker, startSpeaker } from '@clarion/lab/sim/speaker'
@@ -47,7 +47,7 @@ export class Stage {
   readonly #random: () => number
   readonly #network: MemoryNetwork
   readonly #transport: ReturnType<MemoryNetwork['openGossip']>
-  readonly #folder = simFolder(this.clock)
+  readonly #api = new InstantApi(this.clock)
   readonly #processes = new Map<string, Process>()
   readonly #hosts = new Map<string, Host>()
   /** The node in the client's neighbour table, and the nodes that the answers to its last request have named. */
@@ -73,7 +73,7 @@ export class Stage {
       )
     }
     if (setting.has('chatter')) this.#hosts.get('c2')?.chatter(this.clock)
-    const { facts } = this.#folder
+    const facts = followFacts(this.#api.server)
     this.connection = {
       ...reachPorts(() =>
         Array.from(facts.speakers.values(), ({ node, name }) => ({ from: node, pod: name, open: this.#openPort(node) })),
@@ -95,7 +95,7 @@ export class Stage {
 
   async become(facts: Facts): Promise<void> {
     this.#facts = facts
-    for (const [file, text] of manifestsOf(facts)) if (this.#folder.read(file) !== text) this.#folder.write(file, text)
+    for (const [file, text] of manifestsOf(facts)) this.#api.write(file, text)
     for (const node of facts.nodes) this.#haltIfDue(node)
     this.#network.become(facts)
     for (const node of facts.nodes) if (isRunning(facts, node)) await this.#run(node)
@@ -154,28 +154,26 @@ export class Stage {
     }
     if (!this.#processes.has(node)) {
       await this.clock.pass(40 * this.#random())
-      this.#processes.set(node, this.#start(node))
+      this.#processes.set(node, await this.#start(node))
     }
     this.#processes.get(node)?.clock.resume()
     for (const port of this.#network.portsOf(node)) port.thaw()
   }
 
-  #start(node: string): Process {
-    // A real cluster deletes a speaker's former statuses when it starts.
-    const former = [...this.#folder.state.keys()].filter((path) => path.includes(`speaker-${node}/servicel2statuses/`))
-    for (const path of former) this.#folder.removeState(path)
+  async #start(node: string): Promise<Process> {
     const clock = leash(this.clock)
+    const log = simLog(node, clock.now, () => {})
+    const commandLine = { node, ip: ipOf(gossipAddress(this.#facts, node)), gossips: true, args: this.#args }
+    const cluster = this.#api.openForSpeaker(commandLine, clock, log)
+    await cluster.synced
     const speaker = startSpeaker({
-      node,
-      ip: ipOf(gossipAddress(this.#facts, node)),
-      gossips: true,
-      args: this.#args,
-      cluster: this.#folder.open(`speaker-${node}`, clock),
+      ...commandLine,
+      cluster,
       host: memoryHost(this.#network.portsOf(node)),
       transport: this.#transport,
       clock,
       random: this.#random,
-      log: simLog(node, clock.now, () => {}),
+      log,
     })
     return { speaker, clock, streams: new Set(), isLeaving: false }
   }

@@ -1,7 +1,6 @@
 /** The commands of a scenario. */
 
 import type { Simulation } from '@clarion/lab/sim/simulate'
-import { serviceFile as stateFile } from '../../../packages/folder/src/state/state-files.ts'
 import * as manifests from '../manifests.ts'
 import type { Command } from './parse.ts'
 import { endpointsFile, nodeFile, openScenario, type ScenarioStage, type StageOptions, serviceManifestFile } from './stage.ts'
@@ -40,16 +39,16 @@ function prepare(verb: string, words: readonly string[], options: StageOptions):
 
 const COMMANDS: Readonly<Record<string, Do>> = {
   after: (sim, [time = '']) => sim.after(milliseconds(time)),
-  write: (sim, [file = ''], block) => sim.folder.write(file, block),
+  write: (sim, [file = ''], block) => sim.api.write(file, block),
   edit: (sim, [file = '', ...change]) => edit(sim, file, change.join(' ')),
-  remove: (sim, [file = '']) => sim.folder.write(file, undefined),
-  secret: (sim, [text = '']) => sim.folder.write('secret.yaml', manifests.gossipSecret(text)),
+  remove: (sim, [file = '']) => sim.api.write(file, undefined),
+  secret: (sim, [text = '']) => sim.api.write('secret.yaml', manifests.gossipSecret(text)),
   pool: (sim, words) => pool(sim, words),
   advertise: (sim, words) => advertise(sim, words),
   namespace: (sim, [name = '', ...words]) =>
-    sim.folder.write(`namespace-${name}.yaml`, manifests.namespaceYaml(name, labels(words))),
+    sim.api.write(`namespace-${name}.yaml`, manifests.namespaceYaml(name, labels(words))),
   service: (sim, words) => service(sim, words),
-  delete: (sim, [key = '']) => sim.folder.write(serviceManifestFile(key), undefined),
+  delete: (sim, [key = '']) => sim.api.write(serviceManifestFile(key), undefined),
   endpoints: (sim, words) => endpoints(sim, words),
   label: (sim, [name = '', ...words]) => node(sim, name, labels(words), words.includes('NetworkUnavailable=')),
   taint: (sim, [name = '', key = '']) => specify(sim, name, `{taints: [{key: ${key}, effect: NoExecute}]}`),
@@ -80,9 +79,9 @@ const sides = (words: readonly string[]) =>
 /** `edit FILE old => new`: a manual edit of the file. */
 function edit(sim: Simulation, file: string, change: string): void {
   const [old = '', fresh = ''] = change.split(' => ')
-  const text = sim.folder.read(file)
+  const text = sim.api.read(file)
   if (text === undefined || !text.includes(old)) throw new Error(`there is no ${JSON.stringify(old)} in ${file}:\n${text}`)
-  sim.folder.write(file, text.replace(old, fresh))
+  sim.api.write(file, text.replace(old, fresh))
 }
 
 /** `pool NAME ADDRESSES… [manual] [avoid-buggy] [priority N] [namespaces NAME…] [namespaces-with LABEL…] [services LABEL…] [rests 24h,strict] [order ORDER]`; each label is a selector. */
@@ -103,7 +102,7 @@ function pool(sim: Simulation, words: readonly string[]): void {
     ...(parts.has('rests') && { 'clarion.dev/rest-released': parts.get('rests')?.[0] }),
     ...(parts.has('order') && { 'clarion.dev/order': parts.get('order')?.[0] }),
   }
-  sim.folder.write(`pool-${name}.yaml`, manifests.poolYaml(name, spec, annotations))
+  sim.api.write(`pool-${name}.yaml`, manifests.poolYaml(name, spec, annotations))
 }
 
 function pinned(parts: ReadonlyMap<string, readonly string[]>): Pick<manifests.PoolWords, 'serviceAllocation'> {
@@ -129,7 +128,7 @@ function advertise(sim: Simulation, words: readonly string[]): void {
     selectors('nodes'),
     selectors('services'),
   ]
-  sim.folder.write(
+  sim.api.write(
     `advertise-${name}.yaml`,
     manifests.advertisementYaml(name, {
       ...(pools === undefined ? {} : { pools }),
@@ -161,7 +160,7 @@ function service(sim: Simulation, words: readonly string[]): void {
   const asks = parts.get('asks')
   const [policy, ...ipFamilies] = parts.get('families') ?? []
   const given = (name: string, value: unknown) => (value === undefined ? {} : { [name]: value })
-  sim.folder.write(
+  sim.api.write(
     serviceManifestFile(key),
     manifests.serviceYaml(key, {
       labels: labels(parts.get('labels') ?? []),
@@ -194,7 +193,7 @@ function port(text: string): Readonly<Record<string, unknown>> {
 function endpoints(sim: Simulation, words: readonly string[]): void {
   const parts = parted(words, ['on', 'not-ready', 'nowhere'])
   const [key = ''] = parts.get('') ?? []
-  sim.folder.write(endpointsFile(key), manifests.endpointsYaml(key, parts.get('on') ?? [], parts.get('not-ready') ?? []))
+  sim.api.write(endpointsFile(key), manifests.endpointsYaml(key, parts.get('on') ?? [], parts.get('not-ready') ?? []))
 }
 
 /** `label NODE LABEL…`: these labels and no others. NetworkUnavailable= stands for the condition. */
@@ -202,21 +201,18 @@ function node(sim: Simulation, name: string, all: Readonly<Record<string, string
   const { NetworkUnavailable: _condition, ...own } = all
   const ip = sim.nodes.get(name)?.ip
   if (ip === undefined) throw new Error(`there is no node ${name}`)
-  sim.folder.write(nodeFile(name), manifests.nodeYaml(name, ip, own, unavailable))
+  sim.api.write(nodeFile(name), manifests.nodeYaml(name, ip, own, unavailable))
 }
 
 function specify(sim: Simulation, name: string, spec: string): void {
-  const text = sim.folder.read(nodeFile(name))
+  const text = sim.api.read(nodeFile(name))
   if (text === undefined) throw new Error(`there is no node ${name}`)
-  sim.folder.write(nodeFile(name), text.replace('\nstatus:', `\nspec: ${spec}\nstatus:`))
+  sim.api.write(nodeFile(name), text.replace('\nstatus:', `\nspec: ${spec}\nstatus:`))
 }
 
 /** A person, or another program, writes the status without Clarion. */
 function status(sim: Simulation, key: string, ips: readonly string[]): void {
-  const path = stateFile(key)
-  const now = sim.folder.state.get(path)
-  if (now === undefined) throw new Error(`${key} has no status yet`)
-  sim.folder.writeState(path, { ...now, status: { loadBalancer: { ingress: ips.map((ip) => ({ ip })) } } })
+  sim.api.admin.patchStatus('Service', key, { loadBalancer: { ingress: ips.map((ip) => ({ ip })) } })
 }
 
 /** SIGTERM and the time until its end, a second at most. */
@@ -233,7 +229,7 @@ async function stopSpeaker(sim: Simulation, name: string): Promise<void> {
 async function roll(sim: Simulation, name: string, gossips: boolean): Promise<void> {
   const ip = sim.nodes.get(name)?.ip
   if (ip === undefined) throw new Error(`there is no node ${name}`)
-  const pod = (state: manifests.PodState) => sim.folder.write(nodeFile(name), manifests.nodeYaml(name, ip, {}, false, state))
+  const pod = (state: manifests.PodState) => sim.api.write(nodeFile(name), manifests.nodeYaml(name, ip, {}, false, state))
   pod('terminating')
   await sim.after(20)
   let hasEnded = false

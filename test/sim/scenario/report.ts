@@ -1,6 +1,8 @@
 /** The state of a simulation, as lines. */
 import { familyOf, type Ip } from '@clarion/inet'
+import { textAt } from '@clarion/kinds'
 import { conflicts, gaps } from '@clarion/lab/judges/history'
+import { keyOf } from '@clarion/lab/sim/api/instant-api'
 import type { Simulation } from '@clarion/lab/sim/simulate'
 import type { ScenarioStage } from './stage.ts'
 import { milliseconds } from './words.ts'
@@ -16,19 +18,21 @@ export async function report(stage: ScenarioStage): Promise<readonly string[]> {
   const asked = sim.clock.now()
   for (const ip of sim.addresses()) sim.client.ask(ip)
   await sim.after(MOMENT_MS)
-  const lines = Array.from(sim.folder.facts.services.keys())
+  const lines = sim.api.admin
+    .all('Service')
+    .map(keyOf)
     .sort()
     .map((key) => serviceLine(sim, key, asked))
   for (const [verb = '', ...words] of stage.shown) lines.push(...(verb === 'never' ? never(stage, words) : show(stage, words)))
   stage.shown.length = 0
   stage.since = sim.clock.now()
-  stage.eventsBefore = sim.folder.events.length
+  stage.eventsBefore = sim.events.length
   return lines
 }
 
 /** `shop/web  192.0.2.40 on c`, or why it has none. */
 function serviceLine(sim: Simulation, key: string, asked: number): string {
-  const ips = sim.folder.facts.services.get(key)?.ips ?? []
+  const ips = sim.facts.services.get(key)?.ips ?? []
   const decision = sim.decisions().get(key)
   const where = ips.map((ip) =>
     familyOf(ip) === 'ipv6' ? `${ip} on ${answeringIpv6(sim, ip)}` : `${ip} on ${answerersOf(sim, ip, asked)}`,
@@ -97,12 +101,12 @@ function show(stage: ScenarioStage, [what = '', ...words]: readonly string[]): r
 
 const LISTERS: Readonly<Record<string, (stage: ScenarioStage, words: readonly string[]) => readonly string[]>> = {
   events: ({ sim, eventsBefore }) =>
-    sim.folder.events
+    sim.events
       .slice(eventsBefore)
       .map((event) => `${event.by}: ${event.type} ${event.reason} ${event.service}: ${event.message}`),
-  faults: ({ sim }) => [...sim.folder.facts.faults.map((f) => `${f.fault} ${f.where} ${f.message}`), ...configurationFaults(sim)],
+  faults: ({ sim }) => [...sim.facts.faults.map((f) => `${f.fault} ${f.where} ${f.message}`), ...configurationFaults(sim)],
   claims: ({ sim }) =>
-    [...sim.folder.facts.claims.values()]
+    [...sim.facts.claims.values()]
       .map(({ address, pool, phase, holders, cooldown }) => {
         const whose = cooldown === undefined ? holders.map(({ service }) => service).join(' ') : `for ${cooldown.for}`
         return `${address} ${pool} ${phase} ${whose}`
@@ -127,25 +131,25 @@ const LISTERS: Readonly<Record<string, (stage: ScenarioStage, words: readonly st
       speaker === undefined ? [] : [`${name} knows ${[...speaker.members()].sort().join(' ')}`],
     ),
   pools: ({ sim }) =>
-    [...sim.folder.state].flatMap(([path, { metadata, status }]) =>
-      path.includes('/ipaddresspools/') ? [`${JSON.stringify(nameIn(metadata))} ${count(status)}`] : [],
-    ),
+    sim.api.admin
+      .all('IPAddressPool')
+      .map((pool) => `${JSON.stringify(nameOf(pool))} ${count(pool.status)}`)
+      .sort(),
   statuses: ({ sim }) =>
-    [...sim.folder.state]
-      .flatMap(([path, { status }]) => (path.includes('/servicel2statuses/') ? [JSON.stringify(status)] : []))
+    sim.api.admin
+      .all('ServiceL2Status')
+      .map(({ status }) => JSON.stringify(status))
       .sort(),
 }
 
 /** Verdicts of all programs on the configuration, if they are not valid. */
 function configurationFaults(sim: Simulation): readonly string[] {
   const programs = new Map<string, string[]>()
-  for (const [path, { status }] of sim.folder.state) {
-    const [, writer = '', kind = ''] = path.split('/')
-    if (kind !== 'configurationstates' || typeof status !== 'object' || status === null || !('result' in status)) continue
-    const { result, errorSummary } = status
-    if (result === 'Valid') continue
-    const text = `${String(result)} ${String(errorSummary)}`
-    programs.set(text, [...(programs.get(text) ?? []), writer])
+  for (const state of sim.api.admin.all('ConfigurationState')) {
+    const result = textAt(state, 'status', 'result')
+    if (result === undefined || result === 'Valid') continue
+    const text = `${result} ${textAt(state, 'status', 'errorSummary')}`
+    programs.set(text, [...(programs.get(text) ?? []), nameOf(state)])
   }
   return Array.from(programs, ([text, writers]) => `${writers.sort().join(' ')}: ${text}`)
 }
@@ -159,8 +163,7 @@ function standings(sim: Simulation, key: string): readonly string[] {
   return (speaker.state.service(key)?.candidates.items ?? []).map(({ node, standing }) => `${node} ${standing}`).sort()
 }
 
-const nameIn = (metadata: unknown): unknown =>
-  typeof metadata === 'object' && metadata !== null && 'name' in metadata ? metadata.name : undefined
+const nameOf = (object: unknown): string => textAt(object, 'metadata', 'name') ?? ''
 
 const count = (status: unknown): string =>
   typeof status === 'object' && status !== null

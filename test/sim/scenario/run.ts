@@ -1,4 +1,5 @@
 /** Plays a scenario file on a simulated cluster. Each step has commands, and the report that is expected after them. */
+import { setImmediate } from 'node:timers/promises'
 import { runScenarioCommand } from './commands.ts'
 import { joinResults, type ScenarioStep } from './parse.ts'
 import { report } from './report.ts'
@@ -20,6 +21,7 @@ async function playOnce(steps: readonly ScenarioStep[], heartbeats: boolean): Pr
     for (const command of commands) {
       try {
         stage = await runScenarioCommand(command, stage, options)
+        await setImmediate() // The programs start and see the command's writes, while no virtual timer runs.
       } catch (error) {
         throw new Error(`line ${command.line}: ${error instanceof Error ? error.message : String(error)}`, { cause: error })
       }

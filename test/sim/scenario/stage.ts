@@ -23,7 +23,7 @@ export interface StageOptions {
 /** Everything runs: the controller, and a speaker on each node. */
 export function openScenario(nodes: readonly string[], options: StageOptions): ScenarioStage {
   const sim = simulate({ nodes, ...options })
-  for (const { name, ip } of sim.nodes.values()) sim.folder.write(nodeFile(name), manifests.nodeYaml(name, ip))
+  for (const { name, ip } of sim.nodes.values()) sim.api.write(nodeFile(name), manifests.nodeYaml(name, ip))
   sim.startController()
   for (const name of sim.nodes.keys()) sim.startSpeaker(name)
   return { sim, shown: [], since: 0, eventsBefore: 0 }

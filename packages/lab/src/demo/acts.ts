@@ -71,7 +71,8 @@ export const addressesAreGiven = (stage: DemoStage, story: Story, secret: string
     async (say) => {
       const pools = [stage.pool, ...(stage.pool6 === undefined ? [] : [stage.pool6])]
       const files = clusterManifests({ nodes: stage.nodes, addresses: pools, secret, isDualStack: pools.length > 1 })
-      say(`The cluster is a folder: ${joinWithAnd([...files.keys()])} in ${stage.writeCluster(files)}.`)
+      const kind = stage.simulated ? 'a simulated API server' : 'a folder'
+      say(`The cluster is ${kind}: ${joinWithAnd([...files.keys()])} in ${stage.writeCluster(files)}.`)
       const controller = await stage.startController()
       say(`The controller has loaded the pool “${joinWithAnd(await waitForPools(controller))}”: ${joinWithAnd(pools)}.`)
       const [web, voice] = await Promise.all([waitForAllocation(controller, WEB), waitForAllocation(controller, VOICE)])

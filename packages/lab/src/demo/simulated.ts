@@ -64,7 +64,7 @@ export function openSimulatedStage(count: number, lifetime: Lifetime): DemoStage
     pool6: undefined, // the simulated client has no NDP
     now,
     writeCluster(files) {
-      for (const [name, text] of files) sim.folder.write(name, text)
+      for (const [name, text] of files) sim.api.write(name, text)
       return 'memory'
     },
     async startController() {

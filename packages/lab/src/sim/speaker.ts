@@ -148,12 +148,9 @@ export function startSpeaker(options: SpeakerOptions): SimSpeaker {
   }
 }
 
-export function readSpeakerFlags({
-  node,
-  ip,
-  gossips,
-  args,
-}: Pick<SpeakerOptions, 'node' | 'ip' | 'gossips' | 'args'>): SpeakerFlags {
+export type SpeakerCommandLine = Pick<SpeakerOptions, 'node' | 'ip' | 'gossips' | 'args'>
+
+export function readSpeakerFlags({ node, ip, gossips, args }: SpeakerCommandLine): SpeakerFlags {
   const gossipArgs = gossips ? ['--ml-bindaddr', ip, '--ml-labels', 'component=speaker'] : []
   const parsed = speakerFlags(VERSION, ['--node-name', node, ...gossipArgs, ...args], {})
   if ('exit' in parsed) throw new Error(parsed.text)

@@ -1,5 +1,6 @@
 /** The requests of an administrator. They reach the API server in memory at once, whatever faults the programs meet. */
 import assert from 'node:assert/strict'
+import { isDeepStrictEqual } from 'node:util'
 import { isPlainObject, KINDS, type Kind, keyParts, mergePatch, type Plain, type PlainObject, pathOf } from '@clarion/kinds'
 import type { ServerRequest, SimApiServer } from './server.ts'
 
@@ -27,7 +28,7 @@ export class SimAdmin {
   create(kind: Kind, key: string, { status, ...fields }: PlainObject = {}): void {
     const { namespace, name } = splitKey(key)
     const body = mergePatch({ apiVersion: KINDS[kind].apiVersion, kind, metadata: { name } }, fields)
-    this.#send({ method: 'POST', path: pathOf(kind, namespace), body })
+    this.#send({ method: 'POST', path: pathOf(kind, namespace), body, keepsIdentity: true })
     if (status !== undefined) this.patchStatus(kind, key, status)
   }
 
@@ -39,12 +40,21 @@ export class SimAdmin {
     this.#send({ method: 'PATCH', path: `${objectPath(kind, key)}/status`, body: { status }, contentType: MERGE_PATCH })
   }
 
-  /** Like `kubectl apply`: it removes the fields that only the last manifest had, and leaves those of other writers. */
+  /**
+   * Like `kubectl apply`: it removes the fields that only the last manifest had, and leaves those of other writers. It also writes the
+   * manifest's status if that has changed.
+   */
   apply(kind: Kind, key: string, manifest: PlainObject): void {
     const path = objectPath(kind, key)
-    if (this.get(kind, key) === undefined) this.create(kind, key, manifest)
-    else this.patch(kind, key, withRemovals(this.#applied.get(path), manifest))
+    const former = this.#applied.get(path)
     this.#applied.set(path, manifest)
+    if (this.get(kind, key) === undefined) {
+      this.create(kind, key, manifest)
+      return
+    }
+    const patch = withRemovals(former, manifest)
+    this.patch(kind, key, patch)
+    if (patch.status && !isDeepStrictEqual(manifest.status, former?.status)) this.patchStatus(kind, key, patch.status)
   }
 
   delete(kind: Kind, key: string): void {

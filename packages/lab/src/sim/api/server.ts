@@ -18,6 +18,8 @@ export interface ServerRequest {
   readonly path: string
   readonly body?: PlainObject | undefined
   readonly contentType?: string | undefined
+  /** A new object keeps the uid and creationTimestamp of the body, so that a test can make an old one. No client can ask for this. */
+  readonly keepsIdentity?: boolean
 }
 
 export interface ServerAnswer {
@@ -131,9 +133,9 @@ export class SimApiServer {
     }
   }
 
-  #route({ method, path, body = {}, contentType = '' }: ServerRequest): ServerAnswer {
+  #route({ method, path, body = {}, contentType = '', keepsIdentity = false }: ServerRequest): ServerAnswer {
     const target = parsePath(path)
-    if (method === 'POST') return this.#create(target, body)
+    if (method === 'POST') return this.#create(target, body, keepsIdentity)
     if (target.name === undefined) return this.#list(target)
     const old = this.#collection(target.plural).get(keyOf(target))
     if (old === undefined) return failure(404, 'NotFound')
@@ -148,13 +150,15 @@ export class SimApiServer {
     return { status: 200, body: isDeepStrictEqual(patched, old) ? old : this.#store(target, old, patched) }
   }
 
-  #create(collection: Target, sent: PlainObject): ServerAnswer {
+  #create(collection: Target, sent: PlainObject, keepsIdentity: boolean): ServerAnswer {
     const { plural, namespace = null } = collection
     const target = { ...collection, name: textAt(sent, 'metadata', 'name') }
     if (target.name === undefined) return failure(422, 'Invalid')
     if (this.#collection(plural).has(keyOf(target))) return failure(409, 'AlreadyExists')
-    const uid = `00000000-0000-4000-8000-${String(++this.#created).padStart(12, '0')}`
-    const metadata = { namespace, uid, creationTimestamp: toMetaTime(this.#clock.now()) }
+    if (target.query.has('dryRun')) return { status: 201, body: sent }
+    const given = keepsIdentity ? sent.metadata : undefined
+    const uid = textAt(given, 'uid') ?? `00000000-0000-4000-8000-${String(++this.#created).padStart(12, '0')}`
+    const metadata = { namespace, uid, creationTimestamp: textAt(given, 'creationTimestamp') ?? toMetaTime(this.#clock.now()) }
     return { status: 201, body: this.#store(target, undefined, mergePatch(prepareForCreate(target, sent), { metadata })) }
   }
 

@@ -1,7 +1,7 @@
 import type { ClusterFacts } from '@clarion/cluster'
 import type { ClaimView } from '@clarion/core'
 import type { Ip } from '@clarion/inet'
-import { simFolder } from '@clarion/lab/sim/folder'
+import { followFacts, InstantApi } from '@clarion/lab/sim/api/instant-api'
 import { virtualClock } from 'memberlist-ts'
 import { ip } from '../../../../../inet/src/testing/addresses.ts'
 import { factsAfter } from '../restored-facts.ts'
@@ -12,7 +12,7 @@ export type AddressTable = Readonly<Record<string, number | undefined>>
 export const at = (n: number): Ip => ip(`192.0.2.${n}`)
 
 export function clusterOf(table: AddressTable, claims: readonly ClaimView[] = []): ClusterFacts {
-  const folder = simFolder(virtualClock())
+  const api = new InstantApi(virtualClock())
   for (const [name, n] of Object.entries(table)) {
     const annotations = n === undefined ? {} : { 'metallb.io/ip-allocated-from-pool': n < 100 ? 'lan' : 'dmz' }
     const service = {
@@ -22,7 +22,7 @@ export function clusterOf(table: AddressTable, claims: readonly ClaimView[] = []
       spec: { type: 'LoadBalancer', ports: [{ port: 80 }] },
       status: { loadBalancer: { ingress: n === undefined ? [] : [{ ip: at(n) }] } },
     }
-    folder.write(`${name}.yaml`, JSON.stringify(service))
+    api.write(`${name}.yaml`, JSON.stringify(service))
   }
-  return { ...factsAfter(folder.facts, [], 0), claims: new Map(claims.map((claim) => [claim.address, claim])) }
+  return { ...factsAfter(followFacts(api.server), [], 0), claims: new Map(claims.map((claim) => [claim.address, claim])) }
 }
