@@ -27,6 +27,10 @@ test.each([
   ['a node returns on the management network only', 1083],
   ['the larger side of a cut has no clients, and reports first', 6001],
   ['the pod of the last speaker is deleted', 6113],
+  ['an unplugged node with a device of the pod network has lost the last survivor', 10017],
+  ['a group of nodes is reconnected after all others have died', 10031],
+  ['a node has booted since another was cut off, and is left alone on the LAN', 10098],
+  ['the only node on the LAN gets its cable back after half a minute', 10120],
 ])(
   'each view tells what the wire shows when %s (history %i)',
   async (_, seed) => {

@@ -3,7 +3,7 @@
  * n1, while n1 misses both of them, and may still be asked through a management network. Two rules settle it:
  *
  * 1. A link is cut off if it and another node's link on that LAN miss each other, and only the other one knows that clients reach it.
- * 2. A node is missed if most of the other speakers miss it. Those without a carrier, or with a link that is cut off, have no vote.
+ * 2. A node is missed if most of the other speakers miss it. Those that are unplugged, or with a link that is cut off, have no vote.
  *
  * If neither side knows that clients reach it, both count as present, and both are shown as owners.
  */
@@ -31,7 +31,7 @@ export function findAbsences(nodes: Iterable<string>, testimonies: readonly Test
       .map((witness) => [witness.node, findCutOffLinks(witness, witnesses)] as const)
       .filter(([, links]) => links.length > 0),
   )
-  const voters = witnesses.filter(({ node, links }) => links.some(({ carrier }) => carrier) && !cutOff.has(node))
+  const voters = witnesses.filter(({ node, links }) => !isUnplugged(links) && !cutOff.has(node))
   const missed = findMissed(nodes, voters)
   const heard = new Map(
     testimonies
@@ -40,7 +40,7 @@ export function findAbsences(nodes: Iterable<string>, testimonies: readonly Test
   )
   const isConnected = (node: string): boolean => {
     const links = heard.get(node)?.speaker.links
-    if (links === undefined || isUnplugged(links)) return false
+    if (links === undefined || isUnplugged(links) || links.some(({ isNeeded }) => isNeeded)) return false
     const cutLinks = cutOff.get(node)
     return cutLinks === undefined || links.some((link) => !cutLinks.includes(link.name) && mayLeadToLan(link))
   }
@@ -96,10 +96,10 @@ function isSilentSinceLoss(testimony: Testimony, missed: MissedNodes): boolean {
 const mayLeadToLan = ({ carrier, reachesClients, misses }: LinkState): boolean =>
   carrier === true && (reachesClients === true || misses !== undefined)
 
-/** Whether the node has no carrier on a link that its IPs need, or has one at most on links that lead to no LAN. */
+/** Whether the node has a carrier at most on links that lead to no LAN. */
 function isUnplugged(links: readonly LinkState[]): boolean {
   const withCarrier = links.filter(({ carrier }) => carrier)
-  if (withCarrier.length === 0 || links.some(({ isNeeded }) => isNeeded)) return true
+  if (withCarrier.length === 0) return true
   const leadsNowhere = (link: LinkState): boolean => link.reachesClients === false && !mayLeadToLan(link)
   return links.some(({ carrier }) => carrier === false) && withCarrier.every(leadsNowhere)
 }

@@ -171,12 +171,13 @@ export function describeLinks(observed: Observed): Some<LinkState> {
 }
 
 /** Lists the nodes whose heartbeats have stopped on the link, and those that should be heard there but never were. */
-function listMissed(link: string, { silent, unheard, heardNodes }: Observed): readonly string[] {
+function listMissed(link: string, { silent, unheard, heardNodes, reachesClients }: Observed): readonly string[] {
   const stopped = silent.onLinks().flatMap((silence) => (silence.link === link ? silence.node : []))
   const inSubnet = unheard().flatMap((member) => (member.interface === link ? member.node : []))
-  // A link that hears no node at all may be a device of the pod network, where none is expected.
   const heardHere = new Set(silent.heardOn(link))
-  const heardElsewhere = heardHere.size === 0 ? [] : (heardNodes() ?? []).filter((node) => !heardHere.has(node))
+  // No node is expected on a device of the pod network.
+  const isLan = heardHere.size > 0 || reachesClients(link) === true
+  const heardElsewhere = isLan ? (heardNodes() ?? []).filter((node) => !heardHere.has(node)) : []
   return [...new Set([...stopped, ...inSubnet, ...heardElsewhere])]
 }
 

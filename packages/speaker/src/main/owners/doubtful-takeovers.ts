@@ -6,7 +6,7 @@
  *     clients reach the link within seconds                   reported as any other
  *     nothing, for some seconds                               reported as Unconfirmed
  *     another node turns out to have the address              Withdrawn, or never reported
- *     the gateway answers again, and this node keeps it       Withdrawn, and reported anew with the present time
+ *     the gateway answers again, and this node keeps it       Withdrawn, because clients learn of it only later
  *     the link works again otherwise, and this node keeps it  left Unconfirmed, because its time is unknown
  */
 import type { Ip } from '@clarion/inet'
@@ -89,7 +89,6 @@ export class DoubtfulTakeovers {
         if (!isSettled) move.doubt = 'Unconfirmed'
         added.push(move)
       } else if (reachesClients && this.#hasGateway(link)) {
-        added.push({ ...move, at: now, outageMs: null, doubt: undefined })
         move.doubt = 'Withdrawn'
         withdrawn.push(move)
       }

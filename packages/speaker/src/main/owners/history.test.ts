@@ -77,6 +77,9 @@ test('an address that comes back after a loss of the carrier has not moved, alth
   waitUntil(30)
   sees(undefined, 'LinksCut')
   sees('n2', 'MemberLost', { before: 'n1' })
+  sees(undefined, 'LinksCut')
+  waitUntil(90)
+  sees('n2', 'MemberLost', { before: 'n1' })
   expect(kept()).toEqual([])
 })
 
@@ -184,12 +187,12 @@ describe('a takeover on a link that seems to be cut off', () => {
   })
 
   test.each([
-    [['192.0.2.254' as Ip], 'n1→n2 51'],
-    [[], 'n1→n2 20'],
-  ])('that outlasts the cut has the time of its end, if a gateway %j shows that', (gateways, move) => {
+    [['192.0.2.254' as Ip], []],
+    [[], ['n1→n2 20']],
+  ])('that outlasts the doubt is withdrawn, if a gateway %j shows that the link was cut off', (gateways, moves) => {
     const { waitUntil, kept } = takeBlindly([{ ...LAN, gateways }])
     waitUntil(50, [])
     waitUntil(60)
-    expect(kept()).toEqual([move])
+    expect(kept()).toEqual(moves)
   })
 })

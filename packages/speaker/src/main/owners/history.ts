@@ -114,7 +114,7 @@ export class History {
   #noteChange(change: OwnerChange, at: number): MoveNews {
     const { address, service } = change
     const { node } = this.#options
-    const former = this.#findFormerOwner(change)
+    const former = this.#findFormerOwner(change, at)
     const link = findAnsweredLink(change)
     const to = this.#followTraffic(change, link)
     const withdrawn = to === node ? undefined : this.#doubtful.withdraw(address)
@@ -156,16 +156,16 @@ export class History {
     return node
   }
 
-  #findFormerOwner({ address, service, before, because, member }: OwnerChange): string | undefined {
+  #findFormerOwner({ address, service, before, because, member }: OwnerChange, at: number): string | undefined {
     const { node, answering } = this.#traffic.get(address) ?? { node: before, answering: undefined }
-    const vacated = this.#vacated.get(address)
+    const vacated = this.#vacated.get(address)?.service === service ? this.#vacated.get(address) : undefined
     // After a vacancy, the worker names a lost node as the former owner. That is wrong if the node was lost before the vacancy began.
     const lostAt = node === undefined ? undefined : this.#options.observed.silent.lost().get(node)
-    if (vacated?.service === service && lostAt !== undefined && lostAt < vacated.at) return vacated.from
+    if (lostAt !== undefined && lostAt < (vacated?.at ?? at - LONGEST_VACANCY_MS)) return vacated?.from
     if (node !== undefined) return node
     // The news that a node is back can come a second after it has become the owner.
     if (answering !== undefined && !this.#isLost(answering)) return answering
-    if (vacated?.service === service) return vacated.from
+    if (vacated !== undefined) return vacated.from
     return NAMES_LINK_OWNER.has(because) ? member : undefined
   }
 
