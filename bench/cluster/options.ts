@@ -11,7 +11,9 @@ export interface Options {
   readonly onlyFailures: boolean
   /** Measures only a restart and an edit of the pool, beside an earlier release. */
   readonly edits: boolean
-  /** The commit of the release that `edits` compares with. */
+  /** Measures only the commands of `clarion`, beside an earlier release. */
+  readonly commands: boolean
+  /** The commit of the release that `edits` and `commands` compare with. */
   readonly beside: string
   /** Measures the cost in clusters of these sizes, in place of many Services. */
   readonly shapes: boolean
@@ -27,6 +29,7 @@ export function readOptions(argv: readonly string[]): Options {
     metallb: { type: 'boolean' },
     'only-failures': { type: 'boolean' },
     edits: { type: 'boolean' },
+    commands: { type: 'boolean' },
     beside: { type: 'string' },
     shapes: { type: 'boolean' },
     nodes: { type: 'string' },
@@ -40,6 +43,7 @@ export function readOptions(argv: readonly string[]): Options {
     metallb: values.metallb ?? false,
     onlyFailures: values['only-failures'] ?? false,
     edits: values.edits ?? false,
+    commands: values.commands ?? false,
     beside: values.beside ?? RELEASED,
     shapes: values.shapes ?? false,
     nodes: (values.nodes ?? '3,100,500,1000')

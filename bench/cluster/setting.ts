@@ -29,6 +29,8 @@ export interface Setting {
   readonly server: ApiServer
   readonly admin: BareClient
   readonly watch: AddressWatch
+  /** A temporary folder with the bundles of this commit. */
+  readonly dist: string
   /** `podName` distinguishes controllers, and `bundles` is the folder of another release. */
   controller(podName?: string, bundles?: string): Program
   speaker(): Program
@@ -67,6 +69,7 @@ export async function openSetting({ metallb }: Pick<Options, 'metallb'>): Promis
     server,
     admin,
     watch,
+    dist,
     controller: (podName = 'controller-0', bundles) => run('controller', ['--pod-name', podName], bundles),
     speaker: () => run('speaker', ['--node-name', NODE]),
     metallb: module && (() => metallbController({ module, kubeconfig: server.kubeconfig('admin'), lifetime })),
