@@ -60,7 +60,8 @@ function keep(name: string, printed: string): void {
   const command = ['npm run bench --', name, ...options].join(' ')
   const output = printed.replace(/^\n+/, '').trimEnd() // The heading of a table may begin with an empty cell.
   const text = `# ${name}\n\n\`${command}\`, ${measuredOn()}\n\n\`\`\`text\n${output}\n\`\`\`\n`
-  const variant = name === 'cluster' ? ['--shapes', '--edits', '--commands', '--metallb'].find((word) => options.includes(word)) : undefined
+  const variant =
+    name === 'cluster' ? ['--shapes', '--edits', '--commands', '--metallb'].find((word) => options.includes(word)) : undefined
   const file = `${name}${variant?.slice(1) ?? ''}.md`
   saveIfAsked(join(ROOT, 'bench', 'results', file), text)
 }

@@ -15,7 +15,8 @@ import { table } from './table.ts'
 const FEW_SERVICES = 20
 const WITHIN_MS = 1_800_000
 /** A command loads this module first, and then ends its standard error with its resource usage. */
-const REPORT_USAGE = 'data:text/javascript,process.on("exit", () => console.error("\\n" + JSON.stringify(process.resourceUsage())))'
+const REPORT_USAGE =
+  'data:text/javascript,process.on("exit", () => console.error("\\n" + JSON.stringify(process.resourceUsage())))'
 const LARGER_POOL = {
   apiVersion: 'metallb.io/v1beta1',
   kind: 'IPAddressPool',

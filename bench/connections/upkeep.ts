@@ -7,10 +7,10 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { electionOrder } from '@clarion/lab/cluster/election'
 import type { KubeCluster } from '../../test/kubernetes/cluster.ts'
 import { cutPower, restorePower } from '../../test/kubernetes/connections/power-cut.ts'
+import { drainAndReboot } from '../../test/kubernetes/connections/reboot.ts'
 import { LAN_POOL, renderService, waitForPods } from '../../test/kubernetes/connections/site.ts'
 import { type Harm, startTraffic, type Traffic } from '../../test/kubernetes/connections/traffic.ts'
 import { RETURN_WITHIN_MS } from './events.ts'
-import { drainAndReboot } from './reboot.ts'
 
 export const UPKEEP = { cordons: measureCordons, join: measureJoin, round: measureRound }
 

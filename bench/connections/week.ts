@@ -9,8 +9,8 @@ import {
   scaleIngressDown,
   updateIngress,
 } from '../../test/kubernetes/connections/ingress.ts'
+import { drainAndReboot } from '../../test/kubernetes/connections/reboot.ts'
 import { findOwner, updateSpeakers } from '../../test/kubernetes/connections/site.ts'
-import { drainAndReboot } from './reboot.ts'
 
 export const WEEK: Readonly<Record<string, readonly [IngressValues, IngressEvent]>> = {
   recipe: [RECIPE, updateIngress],

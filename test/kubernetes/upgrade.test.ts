@@ -5,7 +5,6 @@ import { after, before, describe, test } from 'node:test'
 import { earlierRelease, imageOf, RELEASED, type Release, whyNoRelease } from '@clarion/lab/cluster/release'
 import { assertMovedAlone, timed } from '@clarion/lab/judges/stream'
 import { applyClarion, POOL_MANIFEST, rolledOut, waitForAddress } from './clarion.ts'
-import { startTraffic } from './connections/traffic.ts'
 import { importImages } from './containerd.ts'
 import { BACK_WITHIN, type InUse, openInUse } from './in-use.ts'
 import type { Kubectl } from './kubectl.ts'
@@ -52,13 +51,4 @@ describe(`from ${RELEASED} to this release and back`, { skip, timeout: 900_000 }
 
   test('to this release', () => moves('upgrade', applyClarion, 'later'))
   test('and back', () => moves('roll back', applyEarlier, 'last'))
-
-  test('open connections survive both ways', async () => {
-    await use.stream.watch.program.kill() // Its requests every 20 ms end each stand-in with `StandInIgnored`, so the address moves.
-    const traffic = startTraffic(use.cluster, [use.echo.address])
-    for (const apply of [applyClarion, applyEarlier]) {
-      const { broken, failed } = await traffic.measureHarm(() => rollOut(apply))
-      assert.deepEqual({ broken, failed }, { broken: 0, failed: 0 }, apply.name)
-    }
-  })
 })

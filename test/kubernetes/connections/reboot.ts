@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { faultsOf } from '@clarion/lab/network/faults'
-import type { KubeCluster, KubeNode } from '../../test/kubernetes/cluster.ts'
-import { waitForPods } from '../../test/kubernetes/connections/site.ts'
+import type { KubeCluster, KubeNode } from '../cluster.ts'
+import { waitForPods } from './site.ts'
 
 const SHUTDOWN_MS = 5_000
 const BOOT_MS = 10_000
