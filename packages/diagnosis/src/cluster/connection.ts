@@ -66,6 +66,8 @@ export function findContextNamespace({ client, namespace }: ClusterConnection): 
 export interface KindsToRead {
   /** Kinds to list in addition to COMMON_KINDS. */
   readonly also?: readonly WatchedKind[]
+  /** Those of COMMON_KINDS that the command does not use. */
+  readonly without?: readonly WatchedKind[]
   /** Those of REQUIRED_KINDS whose CRD may be missing. Otherwise a missing one refuses the command. */
   readonly mayMiss?: readonly WatchedKind[]
   /** The command itself decides what to do if it may not list a needed kind. */
@@ -147,12 +149,12 @@ export function connectClient({ kubeconfig, context }: ClusterOptions, { follows
 }
 
 async function connectApiServer(options: ClusterOptions, reading: KindsToRead): Promise<ClusterConnection> {
-  const { also = [], mayMiss = [], mayBeForbidden = false } = reading
+  const { also = [], without = [], mayMiss = [], mayBeForbidden = false } = reading
   const client = await connectClient(options)
   try {
     const { installation, settings } = await locateInstallation(client, options)
     const { namespace, speakerLabels, healthPort, lbClass } = settings
-    const kinds = [...COMMON_KINDS, ...also]
+    const kinds = [...COMMON_KINDS, ...also].filter((kind) => !without.includes(kind))
     const optional = [...OPTIONAL_KINDS, ...mayMiss]
     const [{ facts, unread }, lease] = await Promise.all([
       readApi({ client, kinds, namespace, speakerSelector: speakerLabels, backsUpServices: backsUpServices(installation) }),

@@ -44,8 +44,11 @@ const isFailure = ({ remedy }: AddressPrediction): boolean => remedy !== null
 
 export function planMoves(backup: Backup, facts: ClusterFacts, context: RestoreContext): MovePlan {
   const baseline = simulateRestore(backup, facts, context)
+  const { predictions } = baseline
+  const hasNothingToMove = !predictions.some(isFailure) && facts.claims.values().every(({ move }) => move === undefined)
+  if (hasNothingToMove) return { without: predictions, predictions, moves: [], sideEffects: [], orders: [] }
   const index = indexFacts(facts, context.lbClass)
-  const returning = new Map(findCandidates(baseline.predictions, index))
+  const returning = new Map(findCandidates(predictions, index))
   for (;;) {
     const orders = orderMoves(backup, returning, index, context.now)
     const claims = new Map([...facts.claims, ...orders.map((claim) => [claim.address, claim] as const)])
@@ -57,7 +60,7 @@ export function planMoves(backup: Backup, facts: ClusterFacts, context: RestoreC
     const moves = listMoves(returning, orders, facts, simulated)
     const moved = new Set(moves.map(({ service }) => service))
     const sideEffects = findSideEffects(facts.services.keys(), moved, baseline.index, simulated.index)
-    return { without: baseline.predictions, predictions: simulated.predictions, moves, sideEffects, orders }
+    return { without: predictions, predictions: simulated.predictions, moves, sideEffects, orders }
   }
 }
 
