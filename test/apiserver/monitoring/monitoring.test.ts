@@ -1,5 +1,6 @@
 /** A real Prometheus scrapes both programs as in docs/reference/prometheus.md, and every query of dashboard and alerts has a result. */
 import assert from 'node:assert/strict'
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
 import { isDeepStrictEqual } from 'node:util'
@@ -23,6 +24,7 @@ import { type Prometheus, startPrometheus } from './monitoring-prometheus.ts'
 import { playStory, RECORDS, writeRecording } from './record-dashboard.ts'
 
 const program = findInPrometheus('prometheus')
+const MANUAL = join(import.meta.dirname, '..', '..', '..', 'docs', 'monitoring.md')
 const READY_MS = 30_000
 /** Seconds between two scrapes: rates need several. */
 const EVERY = 1
@@ -163,6 +165,19 @@ describe('a real Prometheus', {
   })
 
   if (RECORDS) test('recorded for the picture', () => writeRecording(prometheus, begun))
+
+  test('the manual’s query for auditors names both nodes that have had an IP', async () => {
+    const query = /```promql\n(.*max_over_time\(metallb_speaker_announced.*)\n/.exec(readFileSync(MANUAL, 'utf8'))?.[1]
+    assert.ok(query !== undefined)
+    const [announced] = await prometheus.query('metallb_speaker_announced{protocol="layer2", service="default/web"}')
+    const { ip = '', node } = announced?.metric ?? {}
+    await speakers[lan.nodes.findIndex(({ name }) => name === node)]?.stop()
+    const read = async (expr: string) =>
+      (await prometheus.query(expr)).map(({ metric }) => `${metric.service} ${metric.node}`).sort()
+    const heir = node === 'n1' ? 'n2' : 'n1'
+    await soon('the IP to move', () => read(`metallb_speaker_announced{protocol="layer2", ip="${ip}"}`), [`default/web ${heir}`])
+    assert.deepEqual(await read(query.replace('192.0.2.129', ip)), ['default/web n1', 'default/web n2'])
+  })
 
   test('they end well', async () => {
     for (const one of [controller, ...speakers]) assert.equal(await one.stop(), 'ended with code 0', one.name)

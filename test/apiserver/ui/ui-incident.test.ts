@@ -1,6 +1,7 @@
 /**
- * Follows an incident on the page and with the commands: a node is cut off, it returns, it dies, and then the other nodes die. The
- * tests share one cluster and one open page, and run in this order. The speakers are asked past the LAN, as by a management network.
+ * Follows an incident on the page and with the commands: a node is cut off, it returns, all cables are pulled and plugged,
+ * the node dies, and then the other nodes die. The tests share one cluster and one open page, and run in this order.
+ * The speakers are asked past the LAN, as by a management network.
  */
 import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
@@ -25,6 +26,7 @@ describe('an incident', { skip: whyNoLan() ?? whyNoBrowser() ?? false, timeout: 
   const asAdmin = () => ['--kubeconfig', cluster.lane.server.kubeconfig('admin')]
   const run = async (...words: readonly string[]) => JSON.parse((await clarion([...words, '-o', 'json', ...asAdmin()])).printed)
   const readMoves = async (from: Page) => [...new Set(await partOf(from, 'Moves').locator('li b:first-of-type').allInnerTexts())]
+  const readLosses = async (from: Page) => (await readMoves(from)).filter((what) => what.endsWith('was lost'))
 
   async function openPage(): Promise<Page> {
     const [{ address }, opened] = await Promise.all([startUi(asAdmin(), cluster.lifetime), browser.newPage()])
@@ -101,8 +103,19 @@ describe('an incident', { skip: whyNoLan() ?? whyNoBrowser() ?? false, timeout: 
     await awaitVerdict(page, 'well', 'All 12 Services are announced')
     const late = await openPage()
     await awaitVerdict(late, 'well', 'All 12 Services are announced')
-    const losses = async (from: Page) => (await readMoves(from)).filter((what) => what.endsWith('was lost'))
-    assert.deepEqual([await losses(page), await losses(late)], [['n1 was lost'], ['n1 was lost']])
+    assert.deepEqual([await readLosses(page), await readLosses(late)], [['n1 was lost'], ['n1 was lost']])
+    await late.close()
+  })
+
+  test('while all cables are pulled no Service is announced, and afterwards the cut still lists only n1', async () => {
+    cluster.faults.pullCable(...cluster.lan.nodes)
+    await awaitVerdict(page, 'bad', '12 Services are not announced')
+    assert.deepEqual(new Set((await readColumn()).values()), new Set(['not announced']))
+    for (const node of cluster.lan.nodes) cluster.faults.plugCable(node)
+    await awaitVerdict(page, 'well', 'All 12 Services are announced')
+    const late = await openPage()
+    await awaitVerdict(late, 'well', 'All 12 Services are announced')
+    assert.deepEqual([await readLosses(page), await readLosses(late)], [['n1 was lost'], ['n1 was lost']])
     await late.close()
   })
 
