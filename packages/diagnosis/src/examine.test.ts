@@ -1,12 +1,13 @@
 /** The wiring of `doctor`. The checks find nothing, and the parts that would send packets are replaced. */
+
+import { FixtureApi } from '@clarion/lab/sim/api/fixture-api'
 import { expect, jest, test } from '@jest/globals'
-import { FakeApi } from './cluster/testing/fake-api.ts'
 import { advertisementYaml, endpointsYaml, nodeYaml, poolYaml, serviceYaml, testCluster } from './cluster/testing/test-cluster.ts'
 
 const connecting = await import('./connect/try-services.ts')
 const network = { exchange: async () => ({ result: 'accepted', reply: 'replied' }) as const, reachNode: async () => true }
 const spec = { ports: [{ port: 80, targetPort: 80 }] }
-const { client } = new FakeApi([{ kind: 'Service', metadata: { namespace: 'shop', name: 's0' }, spec }])
+const { client } = new FixtureApi([{ kind: 'Service', metadata: { namespace: 'shop', name: 's0' }, spec }])
 const tryServices = jest.fn<typeof connecting.tryServices>(async (views, cluster, knowledge) => {
   const [first] = await connecting.tryServices(views.slice(0, 1), { ...cluster, client }, knowledge, network)
   return views.map((service) => ({ ...first, service, vantage: 'outside' }) as never)

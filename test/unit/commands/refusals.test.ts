@@ -4,8 +4,8 @@
  */
 import { parseCidr } from '@clarion/inet'
 import { mergePatch, type PlainObject } from '@clarion/kinds'
+import { FixtureApi } from '@clarion/lab/sim/api/fixture-api'
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals'
-import { FakeApi } from '../../../packages/diagnosis/src/cluster/testing/fake-api.ts'
 import { CONFIGURATION, CRDS, formerWorkload } from '../../apiserver/migration/former-objects.ts'
 import { announced, BGP, CLASS, claim, endpoints, KUBERNETES, LAN, lease, object, PROGRAMS, program, service } from './objects.ts'
 
@@ -98,7 +98,7 @@ const CASES: readonly (readonly [line: string, cluster: string, objects: readonl
 
 /** Requests run side by side, so each is known by its method, its path, and the number of equal ones before it. */
 async function run(line: string, objects: readonly PlainObject[], refused = '', code = 0) {
-  const api = new FakeApi([...KUBERNETES, ...objects])
+  const api = new FixtureApi([...KUBERNETES, ...objects])
   const answer = api.answer.bind(api)
   const requests: string[] = []
   api.answer = (request) => {

@@ -7,11 +7,11 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import type { ApiRequest } from '@clarion/kube'
+import { FixtureApi } from '@clarion/lab/sim/api/fixture-api'
 import { VERSION } from '@clarion/program'
 import { expect } from '@jest/globals'
 import { assertShellCheckPasses } from '../../../packages/cli/src/commands/plan/migration/testing/shellcheck.ts'
 import { runCommand } from '../../../packages/cli/src/run.ts'
-import { FakeApi } from '../../../packages/diagnosis/src/cluster/testing/fake-api.ts'
 import { copyBlocks } from '../../apiserver/metallb/printed-steps.ts'
 import { SECRET } from './objects.ts'
 
@@ -31,7 +31,7 @@ export function expectSafe(said: string): void {
 }
 
 export class Terminal {
-  api = new FakeApi([])
+  api = new FixtureApi([])
   readonly folder = mkdtempSync(join(tmpdir(), 'clarion-transcripts-'))
   /** Watches stay open and silent, and no port is forwarded. */
   readonly #server: Server = createServer(async (request, response) => {
@@ -39,7 +39,8 @@ export class Terminal {
     if (path.includes('watch=1')) return response.flushHeaders()
     if (path.includes('/portforward'))
       return response.writeHead(403).end(JSON.stringify({ message: `no forwarding of ${path.split('?')[1]}` }))
-    const [status, body] = this.api.answer({ method, path, body: JSON.parse((await text(request)) || '{}') } as ApiRequest)
+    const patch = /strategic|apply/.exec(request.headers['content-type'] ?? '')?.[0]
+    const [status, body] = this.api.answer({ method, path, patch, body: JSON.parse((await text(request)) || '{}') } as ApiRequest)
     return response.writeHead(status).end(typeof body === 'string' ? body : JSON.stringify(body))
   })
 

@@ -4,8 +4,8 @@ import { join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
 import { parseCidr } from '@clarion/inet'
 import { at, mergePatch, type PlainObject } from '@clarion/kinds'
+import { FixtureApi } from '@clarion/lab/sim/api/fixture-api'
 import { afterAll, beforeAll, beforeEach, describe, expect, jest, test } from '@jest/globals'
-import { FakeApi } from '../../../packages/diagnosis/src/cluster/testing/fake-api.ts'
 import { CONFIGURATION, CRDS, formerWorkload } from '../../apiserver/migration/former-objects.ts'
 import { FakeNetBox, TOKEN } from '../../netbox/fake.ts'
 import { listenerOf, serveHttps } from '../../netbox/serve.ts'
@@ -62,7 +62,7 @@ beforeEach(() => {
 })
 
 function install(objects: readonly PlainObject[], isForbidden?: (path: string) => boolean): void {
-  terminal.api = new FakeApi([...KUBERNETES, ...objects], isForbidden)
+  terminal.api = new FixtureApi([...KUBERNETES, ...objects], isForbidden)
 }
 
 async function transcribe(...lines: readonly string[]): Promise<void> {
@@ -299,7 +299,7 @@ describe('diagnose', () => {
       program('edge/controller-z'),
     ])
     expect(await terminal.run('diagnose --archive ~/many.tgz')).toContain(
-      'left out: the logs and states of speaker-17, speaker-18, speaker-19, controller-evicted\n',
+      'left out: the logs and states of speaker-7, speaker-8, speaker-9, controller-evicted\n',
     )
     expect(unpack('many.tgz')).toContain('speaker-restarted.speaker.previous.log')
   })

@@ -5,8 +5,8 @@ import { gunzipSync } from 'node:zlib'
 import { overwrittenMessage } from '@clarion/core'
 import { parseCidr } from '@clarion/inet'
 import { mergePatch, type PlainObject } from '@clarion/kinds'
+import { FixtureApi } from '@clarion/lab/sim/api/fixture-api'
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals'
-import { FakeApi } from '../../../packages/diagnosis/src/cluster/testing/fake-api.ts'
 import { announced, claim, endpoints, KUBERNETES, LAN, object, PROGRAMS, program, readiness, service } from './objects.ts'
 
 // The user's machine is imitated, so no packet leaves it. Connections to Services time out.
@@ -31,7 +31,7 @@ beforeAll(() => terminal.open())
 afterAll(() => terminal.close())
 
 function install(objects: readonly (PlainObject | readonly PlainObject[])[], forbidden = /^$/): void {
-  terminal.api = new FakeApi([...KUBERNETES, ...PROGRAMS, ...objects.flat()], (path) => forbidden.test(path))
+  terminal.api = new FixtureApi([...KUBERNETES, ...PROGRAMS, ...objects.flat()], (path) => forbidden.test(path))
 }
 
 const served = (name: string, ip: string) => [service(name, [ip]), claim(ip, name), ...announced(name)]

@@ -1,10 +1,10 @@
 /** From a Service to the verdict, on a network that ends each connection as a test prescribes. */
 
 import { type Cidr, type Ip, parseCidr } from '@clarion/inet'
+import { FixtureApi } from '@clarion/lab/sim/api/fixture-api'
 import { expect, test } from '@jest/globals'
 import { checkConnections } from '../checks/connections.ts'
 import type { CheckFinding } from '../checks/run-checks.ts'
-import { FakeApi } from '../cluster/testing/fake-api.ts'
 import { endpointsYaml, nodeYaml, serviceYaml, testCluster } from '../cluster/testing/test-cluster.ts'
 import type { Evidence, Sample } from '../evidence/evidence.ts'
 import type { OwnerReport } from '../ownership/owners.ts'
@@ -23,7 +23,7 @@ const ENDS: Readonly<Record<string, ExchangeResult>> = {
 }
 
 const serving = (names: readonly string[], spec: object) =>
-  new FakeApi(names.map((name) => ({ kind: 'Service', metadata: { namespace: 'shop', name }, spec }))).client
+  new FixtureApi(names.map((name) => ({ kind: 'Service', metadata: { namespace: 'shop', name }, spec }))).client
 
 /** The Service has pods on three nodes. The last letter of `ends` holds for all further connections. */
 async function examine(ends: string, { port = {}, spec = {}, isLocal = false, owner = 'n1' as string | null } = {}) {

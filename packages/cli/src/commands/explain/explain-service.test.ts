@@ -1,7 +1,7 @@
+import { FixtureApi } from '@clarion/lab/sim/api/fixture-api'
 import { describe, expect, test } from '@jest/globals'
 import type { SpeakerReply } from '../../../../diagnosis/src/cluster/ask-speakers.ts'
 import { readServiceState } from '../../../../diagnosis/src/cluster/speaker-answers.ts'
-import { FakeApi } from '../../../../diagnosis/src/cluster/testing/fake-api.ts'
 import {
   AT,
   advertisementYaml,
@@ -127,7 +127,7 @@ Announcement, computed at 2026-05-01T10:00:00.000Z: no speaker answered
     expect(text).toContain('\n  n1 should announce 192.0.2.128 with ARP\n')
     expect(text).toMatch(/\n {2}no pod of a speaker is in the test: .* as if each node had one\n$/)
     const { explanation } = await explained(manifests, {
-      client: new FakeApi([], () => true).client,
+      client: new FixtureApi([], () => true).client,
     })
     expect(explanation.announcement.no?.why).toBe('NoSpeaker')
     expect(explanation.announcement.notes).toEqual(['no pod of a speaker was found: check --speaker-labels'])

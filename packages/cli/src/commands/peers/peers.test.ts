@@ -1,10 +1,10 @@
 import type { SessionReport } from '@clarion/core'
 import { cidrText } from '@clarion/inet'
+import { FixtureApi } from '@clarion/lab/sim/api/fixture-api'
 import { expect, test } from '@jest/globals'
 import { checkSessions } from '../../../../diagnosis/src/checks/cluster/sessions.ts'
 import { checkCalico } from '../../../../diagnosis/src/checks/settings/shared-router.ts'
 import { statusesOf } from '../../../../diagnosis/src/cluster/statuses.ts'
-import { FakeApi } from '../../../../diagnosis/src/cluster/testing/fake-api.ts'
 import {
   AT,
   endpointsYaml,
@@ -153,7 +153,7 @@ test('peers, explain and the configuration of a router follow the reported gatew
 
 test('doctor finds a gateway that Calico names too, and asks for a passive router', async () => {
   const cluster = await withSessions(GATEWAY)
-  const { client } = new FakeApi([{ kind: 'BGPPeer', metadata: { name: 'rack' }, spec: { peerIP: '192.0.2.9' } }])
+  const { client } = new FixtureApi([{ kind: 'BGPPeer', metadata: { name: 'rack' }, spec: { peerIP: '192.0.2.9' } }])
   Object.assign(cluster, { client })
   Object.assign(cluster.facts, { sessions: new Map([['n1', [{ ...UP, peer: 'gw', gateways: ['192.0.2.9'] }]]]) })
   expect(JSON.stringify(checkCalico(await gatherEvidence(cluster, NOT_INSPECTED)))).toMatch(

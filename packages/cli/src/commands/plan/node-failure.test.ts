@@ -1,8 +1,8 @@
+import { FixtureApi, parseObjects } from '@clarion/lab/sim/api/fixture-api'
 import { describe, expect, test } from '@jest/globals'
 import { stringify } from 'yaml'
 import type { ClusterConnection } from '../../../../diagnosis/src/cluster/connection.ts'
 import type { InstalledProgram } from '../../../../diagnosis/src/cluster/installation.ts'
-import { FakeApi, parseObjects } from '../../../../diagnosis/src/cluster/testing/fake-api.ts'
 import {
   advertisementYaml,
   nodeYaml,
@@ -90,7 +90,7 @@ async function plan(setting: Setting, nodeFailure: string | true = true) {
       env: new Map(),
     }) as unknown as InstalledProgram
   const programs = [...Object.keys(nodes).map(program('speaker')), ...controllers.map(program('controller'))]
-  const { client } = new FakeApi(parseObjects(manifests))
+  const { client } = new FixtureApi(parseObjects(manifests))
   const cluster = await testCluster(manifests, { client, installation: { programs, isKnown: true }, ...setting.connection })
   Object.defineProperties(cluster.facts, Object.getOwnPropertyDescriptors(setting.reported ?? {}))
   const answer = await planNodeFailure(cluster, { nodeFailure, strict: true, ignoreExcludeLB: false } as NodeFailureOptions)

@@ -1,9 +1,9 @@
 import { CILIUM_IPAM } from '@clarion/core'
 import type { ApiClient } from '@clarion/kube'
+import { FixtureApi } from '@clarion/lab/sim/api/fixture-api'
 import { describe, expect, test } from '@jest/globals'
 import { readCalicoRouters } from '../../cluster/read-neighbours.ts'
 import { ifRead } from '../../cluster/reading.ts'
-import { FakeApi } from '../../cluster/testing/fake-api.ts'
 import {
   AT,
   advertisementYaml,
@@ -117,7 +117,9 @@ describe('kube-router', () => {
 })
 
 test.each(['crd.projectcalico.org/v1', 'projectcalico.org/v3'])('Calico’s peers are found in %s', async (apiVersion) => {
-  const { client } = new FakeApi([{ apiVersion, kind: 'BGPPeer', metadata: { name: 'rack' }, spec: { peerIP: '192.0.2.1:179' } }])
+  const { client } = new FixtureApi([
+    { apiVersion, kind: 'BGPPeer', metadata: { name: 'rack' }, spec: { peerIP: '192.0.2.1:179' } },
+  ])
   expect(await readCalicoRouters(client)).toEqual([{ setting: 'BGPPeer rack', address: '192.0.2.1' }])
 })
 

@@ -97,6 +97,13 @@ export class SimApiServer {
     return answer
   }
 
+  /** Stores an object as it is, without defaults. */
+  load(plural: string, object: PlainObject): void {
+    const [namespace, name] = ['namespace', 'name'].map((field) => textAt(object, 'metadata', field))
+    const target = { ...parsePath(''), plural, namespace, name }
+    this.#store(target, this.#collection(plural).get(keyOf(target)), object)
+  }
+
   /** Returns the function that removes the listener. */
   onWrite(listener: (write: StoredWrite) => void): () => void {
     this.#listeners.add(listener)
@@ -138,6 +145,8 @@ export class SimApiServer {
     if (method === 'POST') return this.#create(target, body, keepsIdentity)
     if (target.name === undefined) return this.#list(target)
     const old = this.#collection(target.plural).get(keyOf(target))
+    const isApply = contentType.includes('apply') && target.subresource === undefined
+    if (old === undefined && isApply) return this.#create(target, body, false)
     if (old === undefined) return failure(404, 'NotFound')
     if (method === 'GET') return { status: 200, body: old }
     const preconditions = method === 'DELETE' ? body.preconditions : body.metadata
@@ -145,6 +154,7 @@ export class SimApiServer {
     const isUnmet = (field: string) => ![undefined, textAt(old, 'metadata', field)].includes(textAt(preconditions, field))
     if (isUnmet('resourceVersion')) return failure(409, 'Conflict')
     if (isUnmet('uid')) return method === 'DELETE' ? failure(409, 'Conflict') : UID_IS_IMMUTABLE
+    if (target.query.has('dryRun')) return { status: 200, body: old }
     if (method === 'DELETE') return this.#delete(target, old)
     const patched = applyPatch(target, old, body, contentType.includes('strategic'))
     return { status: 200, body: isDeepStrictEqual(patched, old) ? old : this.#store(target, old, patched) }
@@ -153,9 +163,9 @@ export class SimApiServer {
   #create(collection: Target, sent: PlainObject, keepsIdentity: boolean): ServerAnswer {
     const { plural, namespace = null } = collection
     const target = { ...collection, name: textAt(sent, 'metadata', 'name') }
-    if (target.name === undefined) return failure(422, 'Invalid')
     if (this.#collection(plural).has(keyOf(target))) return failure(409, 'AlreadyExists')
     if (target.query.has('dryRun')) return { status: 201, body: sent }
+    if (target.name === undefined) return failure(422, 'Invalid')
     const given = keepsIdentity ? sent.metadata : undefined
     const uid = textAt(given, 'uid') ?? `00000000-0000-4000-8000-${String(++this.#created).padStart(12, '0')}`
     const metadata = { namespace, uid, creationTimestamp: textAt(given, 'creationTimestamp') ?? toMetaTime(this.#clock.now()) }

@@ -1,6 +1,6 @@
 import type { InstalledProgram } from '@clarion/diagnosis'
+import { FixtureApi } from '@clarion/lab/sim/api/fixture-api'
 import { expect, test } from '@jest/globals'
-import { FakeApi } from '../../../../../diagnosis/src/cluster/testing/fake-api.ts'
 import { nodeYaml, testCluster } from '../../../../../diagnosis/src/cluster/testing/test-cluster.ts'
 import { findMigration, TESTED_METALLB } from './migration.ts'
 import { findReleaseFiles } from './release-files.ts'
@@ -20,7 +20,7 @@ async function listUncheckedWith(image: string): Promise<readonly string[] | und
     env: new Map(),
   }
   const installation = { programs: [speaker], isKnown: true }
-  const connection = { ...(await testCluster(nodeYaml('n1'))), client: new FakeApi([]).client, installation }
+  const connection = { ...(await testCluster(nodeYaml('n1'))), client: new FixtureApi([]).client, installation }
   return (await findMigration(connection, { files: findReleaseFiles(), hasBgpPeers: false }))?.unchecked
 }
 
