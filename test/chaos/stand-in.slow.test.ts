@@ -82,6 +82,12 @@ test.each(['crash', 'pause'])(
   },
 )
 
+test('a paused speaker gets a stand-in while its node keeps its addresses through a restart of the pod network', async () => {
+  const lan = await begin(...THREE, 'gateway ipv4')
+  expect(await lan.play(3_000, `network-unavailable ${FIRST}`)).toEqual([])
+  expect([await lan.play(1_100, `pause ${FIRST}`), await lan.ask()]).toEqual([[], [`${SECOND} for ${FIRST}`]])
+})
+
 test('a short pause costs the holder nothing, also while a client polls', async () => {
   const lan = await begin(...THREE, 'gateway ipv4')
   await lan.play(1_100, `pause ${FIRST}`)
