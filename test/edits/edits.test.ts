@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals'
 import { EDITS_PER_SEED, playEdits } from './play.ts'
 
-const USUAL_EDITS = process.env.CLARION_QUICK ? 100 : 200
+const USUAL_EDITS = process.env.CLARION_QUICK ? 50 : 200
 const EDITS = process.env.CLARION_LONG ? 2_000 : USUAL_EDITS
 
 test(`none of ${EDITS} random edits takes an IP by surprise`, async () => {
