@@ -1,6 +1,8 @@
 import { expect, test } from '@jest/globals'
-import { drawHistory } from './draw.ts'
+import { Facts } from '../chaos/history.ts'
+import { drawHistory, SETTLED_MS } from './draw.ts'
 import { findBreaches } from './play.ts'
+import { Stage } from './stage.ts'
 
 /** `npm run test:views` plays more seeds, and prints the history of one that fails. */
 test.each([1, 2, 3, 4, 6, 1001])(
@@ -31,6 +33,8 @@ test.each([
   ['a group of nodes is reconnected after all others have died', 10031],
   ['a node has booted since another was cut off, and is left alone on the LAN', 10098],
   ['the only node on the LAN gets its cable back after half a minute', 10120],
+  ['gossip loses a node whose heartbeats arrive on the LAN', 20072],
+  ['a speaker starts in a group that is cut off, and takes IPs back there', 20168],
 ])(
   'each view tells what the wire shows when %s (history %i)',
   async (_, seed) => {
@@ -38,3 +42,26 @@ test.each([
   },
   120_000,
 )
+
+/** The judge demands the true owner here too, so about one history in a hundred fails, such as 4147. */
+test('a limit: the speakers say the same whether or not clients reach a group that was split off while it was alone', async () => {
+  const frozen = ['pause n2', 'cable-out n2 lan']
+  async function play(split: readonly string[]) {
+    let facts = new Facts(['seed 1', 'node n1', 'node n2', 'node n3', 'gateway ipv4', 'service s1 ipv4'])
+    const stage = new Stage(facts, [])
+    for (const changes of [[], frozen, split, frozen.map((line) => `end ${line}`)]) {
+      facts = changes.reduce((all, line) => all.with(line), facts)
+      await stage.become(facts)
+      await stage.clock.pass(SETTLED_MS)
+    }
+    const states = await stage.connection.ask('/state')
+    const [answering] = (await stage.ask(['192.0.2.131'])).values()
+    stage.close()
+    return { states, answering }
+  }
+
+  const cutOff = await play(['island n1,n3'])
+  const filtered = await play(['heartbeats', 'gossip', 'other'].map((traffic) => `filter ${traffic} n1,n3 <> n2`))
+  expect(cutOff.states).toEqual(filtered.states)
+  expect([cutOff.answering, filtered.answering]).toEqual([['n2'], ['n2', 'n3']])
+}, 120_000)

@@ -34,7 +34,9 @@ export class SilentNodes {
   take(message: FromWorker): void {
     if (message.type === 'member') {
       this.#members = message.members
-      this.#setLost(message.name, message.change === 'lost')
+      // Gossip also loses a node whose heartbeats still arrive on another network.
+      const isHeard = this.#heardOn?.keys().some((link) => this.heardOn(link).includes(message.name))
+      this.#setLost(message.name, message.change === 'lost' && !isHeard)
     } else if (message.type === 'verdict') this.#noteVerdict(message)
     else if (message.type === 'counters') this.#noteHeard(message.counters)
   }

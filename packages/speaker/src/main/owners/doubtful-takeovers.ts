@@ -23,6 +23,8 @@ export interface Surroundings {
   readonly observed: Pick<Observed, 'silent' | 'links' | 'reachesClients'>
   /** Returns the nodes that should run a speaker. */
   readonly speakerNodes: () => readonly string[]
+  /** Whether this speaker has only just started. It cannot yet say whom it misses, so nobody could tell that it is cut off. */
+  readonly isStarting: () => boolean
 }
 
 interface Takeover {
@@ -85,7 +87,8 @@ export class DoubtfulTakeovers {
       const isSettled = reachesClients || now - takeover.splitAt >= REPORT_AFTER_MS
       if (isSettled) this.#takeovers.delete(address)
 
-      if (move.doubt === undefined && (isSettled || now - move.at >= REPORT_AFTER_MS)) {
+      const isOverdue = now - move.at >= REPORT_AFTER_MS && !this.#surroundings.isStarting()
+      if (move.doubt === undefined && (isSettled || isOverdue)) {
         if (!isSettled) move.doubt = 'Unconfirmed'
         added.push(move)
       } else if (reachesClients && this.#hasGateway(link)) {

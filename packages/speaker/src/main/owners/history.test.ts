@@ -14,7 +14,7 @@ function openHistory(links = [LAN]) {
   let second = 0
   const wallNow = () => second * 1_000
   const observed = createObserved(wallNow)
-  const history = new History({ node: 'n2', wallNow, observed, speakerNodes: () => ['n1', 'n2', 'n3'] })
+  const history = new History({ node: 'n2', wallNow, observed, speakerNodes: () => ['n1', 'n2', 'n3'], isStarting: () => false })
   const sent: string[] = []
   const report = (message: FromWorker): void => {
     observed.take(message)

@@ -52,7 +52,7 @@ export class OwnersPage {
 
   constructor(options: OwnersPageOptions) {
     this.#options = options
-    this.#history = new History(options)
+    this.#history = new History({ ...options, isStarting: this.#isStarting })
     this.#startedAt = options.clock.now()
   }
 
@@ -135,9 +135,11 @@ export class OwnersPage {
     }
   }
 
+  #isStarting = (): boolean => this.#options.clock.now() - this.#startedAt < MEETING_MS
+
   #summarize(): SpeakerSummary {
-    const { node, version, gossip, observed, missing, clock } = this.#options
-    const members = gossip && clock.now() - this.#startedAt >= MEETING_MS ? observed.members() : undefined
+    const { node, version, gossip, observed, missing } = this.#options
+    const members = gossip && !this.#isStarting() ? observed.members() : undefined
     return {
       node,
       version,
