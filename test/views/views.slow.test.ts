@@ -37,6 +37,7 @@ test.each([
   ['a speaker starts in a group that is cut off, and takes IPs back there', 20168],
   ['the survivors of a failure are cut off together, and the failed node returns', 4147],
   ['the same, and one of them has booted since the failure', 30079],
+  ['the survivors are cut off together, and then reconnected', 40084],
 ])(
   'each view tells what the wire shows when %s (history %i)',
   async (_, seed) => {

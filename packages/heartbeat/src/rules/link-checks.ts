@@ -80,7 +80,8 @@ export class LinkChecks {
     const hasGotLastRequest = ({ verdict, askedAt }: LinkMember): boolean => verdict === 'AwaitsAnswer' && askedAt === now
     if (isNobodyOnTime && others.some(hasGotLastRequest)) gateway.probeBeforeVerdict(now)
     if (side.needsGateway) this.wakeAt = Math.min(this.wakeAt, gateway.probe(this.#link.intervalMs, now))
-    if (isAllWell && side.missesMany && gateway.isReliable) gateway.probe(WATCH_GATEWAY_EVERY_MS, now)
+    const hasEverAnswered = gateway.answeredAt !== LONG_AGO
+    if (isAllWell && side.missesMany && hasEverAnswered) gateway.probe(WATCH_GATEWAY_EVERY_MS, now)
     if (isAllWell) gateway.check(() => this.#countEarlierNodes(others) * CHECK_TURN_MS, now)
   }
 
