@@ -49,7 +49,7 @@ export const OUTAGE_MUTANTS: readonly Mutant[] = [
   {
     name: 'a success beside a failed write pauses the conditions for ever',
     file: 'packages/controller/src/status/condition-writer.ts',
-    find: "if (!this.#isPaused) this.#serverBackoff.succeeded('server')",
+    find: "if (!this.#isPaused) this.#serverBackoff.forget('server')",
     replace: 'if (this.#isPaused) this.#serverBackoff.isWaiting = () => true',
     tests: ['packages/controller/src/status/condition-writer'],
   },

@@ -21,7 +21,7 @@ export interface Absences {
   readonly gone: ReadonlySet<string>
   /** The links that have a carrier but are cut off, by node. */
   readonly cutOff: ReadonlyMap<string, readonly string[]>
-  /** The testimonies by node. That of a node without power is left out, although its stream stays open and silent. */
+  /** The testimonies by node. A node without power is left out, although its stream stays open and silent. */
   readonly heard: ReadonlyMap<string, Testimony>
 }
 

@@ -16,7 +16,7 @@ const STEADY_AFTER_MS = 10_000
 const NEVER = Number.POSITIVE_INFINITY
 
 export class Blinks {
-  /** When the link must give up its addresses. That is never while it has a carrier, or once it has given them up. */
+  /** When the link must give up its addresses. The time never comes while it has a carrier, or once it has given them up. */
   releaseAt = NEVER
   #hasLostCarrier = false
   /** When the carrier last returned after a loss. */
