@@ -3,7 +3,6 @@
  * n1, while n1 misses both of them, and may still be asked through a management network. Two rules settle it:
  *
  * 1. A link is cut off if it and another node's link on that LAN miss each other, and only the other one knows that clients reach it.
- *    That knowledge can be a minute old, so it gives way if another link on the same side of the cut lacks it.
  * 2. A node is missed if most of the other speakers miss it. Those that are unplugged, or with a link that is cut off, have no vote.
  *
  * If neither side knows that clients reach it, both count as present, and both are shown as owners.
@@ -61,25 +60,15 @@ function toWitness({ node, links, members, lost }: SpeakerSummary): Witness {
 }
 
 function findCutOffLinks(suspect: Witness, witnesses: readonly Witness[]): readonly string[] {
-  const accuses = (other: Witness, theirs: LinkState, link: LinkState): boolean => {
-    const areApart = mayShareLan(link, theirs) && missesOn(suspect, link, other) && missesOn(other, theirs, suspect)
-    if (!areApart || theirs.reachesClients !== true) return false
-    return link.reachesClients === false || (hearsDoubter(suspect, link, witnesses) && !hearsDoubter(other, theirs, witnesses))
-  }
-  const isCutOff = (link: LinkState): boolean =>
-    witnesses.some((other) => other !== suspect && other.links.some((theirs) => accuses(other, theirs, link)))
-  return suspect.links.filter((link) => link.carrier === true && isCutOff(link)).map(({ name }) => name)
-}
-
-const missesOn = (witness: Witness, link: LinkState, { node }: Witness): boolean =>
-  witness.misses(node) || link.misses?.includes(node) === true
-
-/** Whether the link hears another node's link that does not know that clients reach it. */
-function hearsDoubter(witness: Witness, link: LinkState, witnesses: readonly Witness[]): boolean {
-  const doubts = ({ carrier, reachesClients, subnets = [] }: LinkState): boolean =>
-    carrier === true && reachesClients === false && subnets.some((subnet) => link.subnets?.includes(subnet))
-  const heard = witnesses.filter((other) => other !== witness && !missesOn(witness, link, other))
-  return heard.some((other) => other.links.some((theirs) => doubts(theirs) && !missesOn(other, theirs, witness)))
+  const missesOn = (witness: Witness, link: LinkState, { node }: Witness): boolean =>
+    witness.misses(node) || link.misses?.includes(node) === true
+  const accuses = (other: Witness, link: LinkState): boolean =>
+    missesOn(suspect, link, other) &&
+    other.links.some((theirs) => theirs.reachesClients === true && mayShareLan(link, theirs) && missesOn(other, theirs, suspect))
+  return suspect.links
+    .filter(({ carrier, reachesClients }) => carrier === true && reachesClients === false)
+    .filter((link) => witnesses.some((other) => other !== suspect && accuses(other, link)))
+    .map(({ name }) => name)
 }
 
 const mayShareLan = ({ subnets: ours }: LinkState, { subnets: theirs }: LinkState): boolean =>

@@ -4,14 +4,12 @@
  * link-checks.ts decides when to probe, and side.ts draws the conclusions. Every probe needs room in the link's ARP budget (lan/arp-budget.ts).
  */
 import type { Common } from './common.ts'
-import { CHECK_GATEWAY_EVERY_MS, LONG_AGO, PROBE_GATEWAY_EVERY_INTERVALS, unhurried, WATCH_GATEWAY_EVERY_MS } from './timing.ts'
+import { CHECK_GATEWAY_EVERY_MS, LONG_AGO, PROBE_GATEWAY_EVERY_INTERVALS, unhurried } from './timing.ts'
 
 /** The gateway is steady after this many answers in a row. A link that loses nine of ten frames gets there once in a thousand tries. */
 const STEADY_ANSWERS = 3
 /** After this many unanswered probes, further probes are sent only every PROBE_GATEWAY_EVERY_INTERVALS. */
 const MAX_URGENT = 3
-/** The gateway counts as silent after this time without an answer, which covers one repeated probe. */
-const SILENT_AFTER_MS = WATCH_GATEWAY_EVERY_MS + 1_000
 
 interface GatewayLink {
   readonly index: number
@@ -34,8 +32,6 @@ export class Gateway {
   /** How many calls of `probe` have sent a frame since the last answer. Routine checks and extra probes do not count. */
   #unanswered = 0
   #answersInRow = 0
-  /** When the first probe of any kind was sent since the last answer. Unlike `unansweredSince`, only an answer resets it. */
-  #awaitedSince = Number.POSITIVE_INFINITY
 
   constructor(common: Common, link: GatewayLink) {
     this.#common = common
@@ -46,12 +42,7 @@ export class Gateway {
     return this.#answersInRow >= STEADY_ANSWERS
   }
 
-  isSilent(now: number): boolean {
-    return now - this.#awaitedSince >= SILENT_AFTER_MS
-  }
-
   hearAnswer(at: number): void {
-    this.#awaitedSince = Number.POSITIVE_INFINITY
     if (this.#unanswered > 0) this.#answersInRow++
     this.answeredAt = Math.max(this.answeredAt, at)
     this.isReliable = true
@@ -104,9 +95,8 @@ export class Gateway {
 
   #send(now: number): boolean {
     const { index: link } = this.#link
-    if (!this.#common.budget.take('gateway', link, now)) return false
-    this.#common.emit({ do: 'probe-gateway', link })
-    this.#awaitedSince = Math.min(this.#awaitedSince, now)
-    return true
+    const hasRoom = this.#common.budget.take('gateway', link, now)
+    if (hasRoom) this.#common.emit({ do: 'probe-gateway', link })
+    return hasRoom
   }
 }

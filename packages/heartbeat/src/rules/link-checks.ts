@@ -8,7 +8,6 @@
  *     the same, and a verdict or a takeover waits                every interval      every interval
  *     the same, and a member is about to be presumed lost                            once more
  *     many nodes are silent, so the LAN may be split (side.ts)                       every interval
- *     the same, but the gateway has answered                                         every 4 s, until those nodes are forgotten
  *     this is the cluster's only speaker                                             a minute after its last answer
  *
  * gateway.ts slows down probes that stay unanswered.
@@ -19,7 +18,7 @@ import type { Hearing } from './hearing.ts'
 import type { LinkMember } from './member.ts'
 import type { Members } from './members.ts'
 import type { Side } from './side.ts'
-import { CHECK_GATEWAY_EVERY_MS, LONG_AGO, PROBE_GATEWAY_EVERY_INTERVALS, unhurried, WATCH_GATEWAY_EVERY_MS } from './timing.ts'
+import { CHECK_GATEWAY_EVERY_MS, LONG_AGO, PROBE_GATEWAY_EVERY_INTERVALS, unhurried } from './timing.ts'
 import type { Traffic } from './traffic.ts'
 
 /** The nodes of a link send their first routine probes this far apart, in the order of their ids. */
@@ -80,8 +79,6 @@ export class LinkChecks {
     const hasGotLastRequest = ({ verdict, askedAt }: LinkMember): boolean => verdict === 'AwaitsAnswer' && askedAt === now
     if (isNobodyOnTime && others.some(hasGotLastRequest)) gateway.probeBeforeVerdict(now)
     if (side.needsGateway) this.wakeAt = Math.min(this.wakeAt, gateway.probe(this.#link.intervalMs, now))
-    const hasEverAnswered = gateway.answeredAt !== LONG_AGO
-    if (isAllWell && side.missesMany && hasEverAnswered) gateway.probe(WATCH_GATEWAY_EVERY_MS, now)
     if (isAllWell) gateway.check(() => this.#countEarlierNodes(others) * CHECK_TURN_MS, now)
   }
 
