@@ -1,7 +1,7 @@
 import { type Decision, rebuildAddressIndex, type ServiceKey } from '@clarion/core'
 import { parseIp } from '@clarion/inet'
 import { expect, test } from '@jest/globals'
-import { claim, pool, service } from '../../core/src/allocate/testing/views.ts'
+import { cidrs, claim, pool, service } from '../../core/src/allocate/testing/views.ts'
 import { quota, reservation } from '../../core/src/reserve/testing/objects.ts'
 import { type ControllerMetrics, controllerMetrics } from './metrics.ts'
 
@@ -126,4 +126,30 @@ test('a Service whose writes are refused is pending, and only for that reason', 
   const before = { decision: 'Refused', pool: undefined, lost: undefined, refusal: { why: 'NoPools' }, ips: [] } as const
   decisions(new Map([['shop/old', before]]), new Set(['shop/old', 'shop/new']))
   expect((await registry.metrics()).match(/(?<=^clarion_services_pending).*/gm)).toEqual(['{reason="WriteRefused"} 2'])
+})
+
+test.each([
+  ['all of its IPv4 addresses', '10.0.0.0/30', { cluster: 0, free: 3 }],
+  ['some of them', '10.0.0.0/31', { cluster: 1, free: 2 }],
+])('the free addresses of a pool in which nodes have %s', async (_, ofNodes, { cluster, free }) => {
+  const web = service({ name: 'web', ips: ['10.0.0.0'] })
+  const lan = pool('lan', ['10.0.0.0/30', '2001:db8::/126'], { usedByCluster: cidrs(ofNodes) })
+  const metrics = controllerMetrics('1')
+  metrics.count(
+    rebuildAddressIndex({
+      services: new Map([[web.key, web]]),
+      claims: new Map(),
+      namespaces: new Map(),
+      config: { pools: [lan], l2Advertisements: [], bgp: undefined },
+      lbClass: undefined,
+    }),
+  )
+  expect(await seriesOf(metrics, 'clarion_pool_addresses')).toEqual(
+    expect.arrayContaining([
+      '{pool="lan",family="ipv4",state="used"} 1',
+      `{pool="lan",family="ipv4",state="cluster"} ${cluster}`,
+      `{pool="lan",family="ipv4",state="free"} ${free}`,
+      '{pool="lan",family="ipv6",state="free"} 4',
+    ]),
+  )
 })

@@ -11,7 +11,7 @@ import { type Family, familyOf, type Ip, ipFromInt, ipToInt } from '@clarion/ine
 import type { PoolView, ServiceKey } from '../facts.ts'
 import { countAddresses } from '../pools/pool.ts'
 import type { Reservation, Reserved } from '../reserve/reservations.ts'
-import { compareSpans, parseSpan, type Span, spanOf, spanOfCidr, spansWithin } from '../span.ts'
+import { compareSpans, parseSpan, type Span, spanOf, spanOfCidr, spansWithin, subtractSpans } from '../span.ts'
 import type { AddressIndex, Holding } from './address-index.ts'
 
 /** The state `cluster` means that nodes, pods, cluster IPs or spec.externalIPs use the address, so it is assigned last. */
@@ -142,6 +142,20 @@ function countStates(ranges: readonly PlannedRange[]): PoolPlan['counts'] {
     counts.set(family, count)
   }
   return counts
+}
+
+/**
+ * Returns the counts from which alerts tell how full a pool is. If the cluster uses all its addresses of a family, as in a pool of the
+ * nodes' own IPs, the unassigned ones count as free. Such a pool would otherwise look full from its first Service on.
+ */
+export function countForAlerts({ view, ranges, counts }: PoolPlan): PoolPlan['counts'] {
+  const ordinary = subtractSpans(ranges, (view.usedByCluster ?? []).map(spanOfCidr))
+  return new Map(
+    Array.from(counts, ([family, count]) => {
+      const hasOrdinary = ordinary.some((span) => span.family === family)
+      return [family, hasOrdinary ? count : { ...count, cluster: 0n, free: count.cluster }]
+    }),
+  )
 }
 
 /** The addresses of a stretch of this pool, one by one. */
