@@ -64,8 +64,8 @@
 {{- end }}
 {{- end }}
 
-{{- /* Argo CD knows that the cluster has the kind BGPPeer, but cannot list the peers. The default above could then end their sessions. */ -}}
+{{- /* Argo CD and `helm template` find no object, not even kube-system. The default above would miss their BGPPeers, and end those sessions. */ -}}
 {{- define "clarion.cannotFindPasswords" -}}
 {{- $needsDefault := and .Values.netbox.url .Values.rbac.create .Values.speaker.enabled (not .Values.bgp.ignore) (not (kindIs "slice" .Values.bgp.passwordSecrets)) }}
-{{- if and $needsDefault (.Capabilities.APIVersions.Has "metallb.io/v1beta2") (not (lookup "v1" "Namespace" "" .Release.Namespace)) }}yes{{ end }}
+{{- if and $needsDefault (not (lookup "v1" "Namespace" "" "kube-system")) }}yes{{ end }}
 {{- end }}

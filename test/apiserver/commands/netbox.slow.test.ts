@@ -33,7 +33,7 @@ describe('clarion netbox', { skip: whyNoKubectl() ?? false, timeout: 240_000 }, 
   const file = (name: string) => join(stage.lane.server.folder, name)
 
   const render = async (values: PlainObject) =>
-    (await openHelm(NAMESPACE, stage.lifetime).template('clarion', values)).filter(
+    (await openHelm(NAMESPACE, stage.lifetime).template('clarion', { ...values, bgp: { passwordSecrets: [] } })).filter(
       (one) => textAt(one, 'metadata', 'name') === 'clarion-netbox',
     )
   const install = async (more: PlainObject = {}) =>

@@ -28,7 +28,11 @@ const withoutProbe = (probe: string): PlainObject => ({
 
 /** Some values count only beside others. Each must have an effect in one of these releases. */
 const RELEASES: readonly PlainObject[] = [
-  { ...withMonitor('podMonitor'), netbox: { url: 'https://netbox.example', tokenSecret: 'a', pools: ['a'] } },
+  {
+    ...withMonitor('podMonitor'),
+    netbox: { url: 'https://netbox.example', tokenSecret: 'a', pools: ['a'] },
+    bgp: { passwordSecrets: [] },
+  },
   { ...withMonitor('serviceMonitor'), ...withoutProbe('livenessProbe') },
   { l2Advertisements: { all: {} }, ...withoutProbe('readinessProbe') },
 ]

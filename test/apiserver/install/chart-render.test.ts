@@ -118,14 +118,12 @@ describe('the chart', { skip: whyNoKubectl() ?? false, timeout: 240_000 }, () =>
   })
 
   const netbox = { url: 'https://netbox.example', tokenSecret: 'netbox-token', pools: ['lan'] }
-  const signedPeer = { spec: { myASN: 64_512, peerASN: 64_500, peerAddress: '192.0.2.1', passwordSecret: { name: 'router' } } }
   for (const [bgp, readable, others = {}] of [
     [{}, ['clarion-memberlist', 'all']],
     [{ passwordSecrets: ['a', 'b'] }, ['clarion-memberlist', 'a', 'b']],
     [{ passwordSecrets: [] }, ['clarion-memberlist']],
     [{ ignore: true }, ['clarion-memberlist']],
-    [{}, ['clarion-memberlist'], { netbox }],
-    [{}, ['clarion-memberlist', 'router'], { netbox, bgpPeers: { tor: signedPeer } }],
+    [{ ignore: true }, ['clarion-memberlist'], { netbox }],
     [{ passwordSecrets: ['a'] }, ['clarion-memberlist', 'a'], { netbox }],
   ] as const) {
     test(`with bgp: ${JSON.stringify(bgp)} and [${Object.keys(others)}] lets speakers read the Secrets ${readable}`, async () => {

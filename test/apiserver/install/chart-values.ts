@@ -141,6 +141,11 @@ export const REFUSED_VALUES: readonly (readonly [what: string, values: PlainObje
   ],
   ['NetBox without pools', { netbox: { url: 'https://netbox.example', tokenSecret: 'a' } }, /netbox\.pools need each other/],
   [
+    'NetBox in a tool that cannot look up the BGPPeers',
+    { netbox: { url: 'https://netbox.example', tokenSecret: 'a', pools: ['lan'] } },
+    /cannot look up your BGPPeers/,
+  ],
+  [
     'growing a pool of the chart',
     { ...CONFIGURATION_VALUES, netbox: { url: 'https://netbox.example', tokenSecret: 'a', pools: ['lan'], grow: true } },
     /would shrink addressPools\.lan/,

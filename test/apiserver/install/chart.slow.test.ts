@@ -102,6 +102,25 @@ describe('the chart', { skip: whyNoKubectl() ?? false, timeout: 300_000 }, () =>
     await answered(helm.run('uninstall', 'clarion'))
   })
 
+  test('with NetBox, speakers may read only the passwords that the BGPPeers of the values and of the cluster name', async () => {
+    const peerWith = (secret: string, peerAddress: string) => ({
+      spec: { myASN: 64_512, peerASN: 64_500, peerAddress, passwordSecret: { name: secret } },
+    })
+    await lane.admin('POST', `/apis/metallb.io/v1beta2/namespaces/${NAMESPACE}/bgppeers`, {
+      apiVersion: 'metallb.io/v1beta2',
+      kind: 'BGPPeer',
+      metadata: { name: 'by-hand' },
+      ...peerWith('in-cluster', '192.0.2.1'),
+    })
+    const values = {
+      netbox: { url: 'https://netbox.example', tokenSecret: 'netbox-token', pools: ['lan'] },
+      bgpPeers: { tor: peerWith('in-values', '192.0.2.2') },
+    }
+    const { code, out, said } = await helm.run('install', 'clarion', values, ['--dry-run=server'])
+    assert.equal(code, 0, said)
+    assert.match(out, /resourceNames: \["in-cluster","in-values"\]/)
+  })
+
   describe('its objects are accepted by the API server', () => {
     before(() => {
       const args = ['--kubeconfig', lane.server.kubeconfig('admin'), 'apply', '-f', '-']
