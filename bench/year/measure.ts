@@ -17,7 +17,7 @@ import { measuredOn } from '../results/measured-on.ts'
 import { saveIfAsked } from '../results/save.ts'
 import { LINKS_AT_ONCE, passLinks, passNode } from './passing.ts'
 import { describeCounts, judge, QUARTERS, type Results, renderResults, renderSamples } from './report.ts'
-import { count, listAt, takeSample } from './sample.ts'
+import { count, countAt, listAt, takeSample } from './sample.ts'
 import { Services } from './services.ts'
 import { FIXED_IP, openSite, RETURN_AFTER_MS, type Site } from './site.ts'
 
@@ -185,7 +185,7 @@ class Year {
   async #sample(number: number): Promise<void> {
     const { samples } = this.results
     if (samples.length !== number) throw new Error('an earlier sample is missing')
-    const hasOnlyFixed = async (path: string) => listAt(await this.#site.admin.send('GET', path), 'items').length <= 1
+    const hasOnlyFixed = async (path: string) => (await countAt(this.#site, path)) <= 1
     const isTidy = async () => (await hasOnlyFixed(CLAIMS_AT)) && hasOnlyFixed(`${METALLB_AT}/servicel2statuses`)
     await eventually('the objects of deleted Services are gone', isTidy).catch(() => {}) // The sample shows what is left.
     samples.push(await takeSample(this.#site).catch(() => takeSample(this.#site)))
