@@ -45,13 +45,17 @@ interface Usage {
   readonly mib: number
 }
 
-/** Exit code 1 is an answer too: this cluster has no speaker, which some commands report. */
+/** This cluster has no speaker, which some commands report with exit code 1. Without --yes, `leave` only counts, and exits with 2. */
+function isAnswer(command: string, exitCode: unknown): boolean {
+  return exitCode === 0 || exitCode === (command === 'leave' ? 2 : 1)
+}
+
 function runCommand(command: string, dist: string, cwd: string, kubeconfig: string): Promise<Usage> {
   const args = ['--import', REPORT_USAGE, join(dist, 'clarion.mjs'), ...command.split(' '), '--kubeconfig', kubeconfig]
   const begun = performance.now()
   return new Promise((resolve) => {
     execFile(process.execPath, args, { cwd, maxBuffer: 2 ** 30, timeout: WITHIN_MS }, (error, _, stderr) => {
-      assert.ok(error === null || error.code === 1, `clarion ${command}: ${stderr}`)
+      assert.ok(isAnswer(command, error === null ? 0 : error.code), `clarion ${command}: ${stderr}`)
       const usage: NodeJS.ResourceUsage = JSON.parse(stderr.trim().split('\n').at(-1) ?? '')
       const cpuSeconds = (usage.userCPUTime + usage.systemCPUTime) / 1e6
       resolve({ seconds: (performance.now() - begun) / 1_000, cpuSeconds, mib: usage.maxRSS / 1_024 })
