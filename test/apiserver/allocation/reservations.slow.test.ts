@@ -107,7 +107,7 @@ describe('reservations and quotas on an API server', { timeout: 180_000 }, () =>
     await stage.assigned('passer-by')
     assert.equal(textAt(await admin('GET', path), 'metadata', 'resourceVersion'), version)
     await stage.remove('passer-by')
-    await stage.witness.until('its address to be free', () => stage.claims().length === 0)
+    await stage.witness.until('its address to be released', () => stage.claims().length === 0)
   })
 
   test('addresses chosen from a pool stay in the status, also over a restart', async () => {
@@ -117,13 +117,13 @@ describe('reservations and quotas on an API server', { timeout: 180_000 }, () =>
       autoBind: [{ namespace: 'default', name: 'late' }],
     })
     const chosen = at(await ready(`${RESERVATIONS_AT}/any`, 'InForce'), 'status', 'chosen')
-    assert.deepEqual(chosen, ['192.0.2.0', '192.0.2.1'])
+    assert.deepEqual(chosen, ['192.0.2.1', '192.0.2.2']) // The .0 is in cooldown for passer-by.
     await controller.stop()
     await stage.makeService('plain')
     controller = await stage.programs.controller({ args: ['--ml-secret-name', 'memberlist'] })
-    assert.equal(await stage.assigned('plain'), '192.0.2.2')
+    assert.equal(await stage.assigned('plain'), '192.0.2.3')
     await stage.makeService('late')
-    assert.equal(await stage.assigned('late'), '192.0.2.0')
+    assert.equal(await stage.assigned('late'), '192.0.2.1')
     assert.deepEqual(at(await admin('GET', `${RESERVATIONS_AT}/any`), 'status', 'chosen'), chosen)
   })
 
