@@ -56,10 +56,10 @@ describe('clarion netbox', { skip: whyNoKubectl() ?? false, timeout: 240_000 }, 
     const token = kubectl(['-n', NAMESPACE, 'create', 'token', 'clarion-netbox']).trim()
     writeFileSync(file('netbox.kubeconfig'), kubeconfigText(server.url, server.certificate, token))
     writeFileSync(file('netbox-token'), `\ufeffBearer ${TOKEN}\r\n`)
-    kubectl(['-n', NAMESPACE, 'annotate', 'ipaddresspool', 'web', 'clarion.dev/netbox-tag=clarion-prod'])
     await stage.programs.controller()
     await stage.makeService('web')
     await stage.assigned('web')
+    kubectl(['-n', NAMESPACE, 'annotate', 'ipaddresspool', 'web', 'clarion.dev/netbox-tag=clarion-prod'])
   })
   after(async () => {
     served?.close()
