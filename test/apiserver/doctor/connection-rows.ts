@@ -23,6 +23,9 @@ import {
 import { addShop, advertisement, EXCLUDED, endpoints, IN_EXTRA, labelNodes, pool, type Row, service } from './row.ts'
 import { NODES, type Site } from './site.ts'
 
+/** Without a selector or a Pod, the endpoints would be no pods, and no NetworkPolicy would apply to them. */
+const OF_PODS = { selector: { app: 'shop' } }
+
 /** The nodes listen only on HTTP_PORT. */
 async function addGateway(site: Site, ...numbers: readonly number[]): Promise<undefined> {
   const ports = numbers.map((port) => ({ name: `tcp-${port}`, port }))
@@ -163,12 +166,12 @@ const UNREACHABLE: readonly Omit<Row, 'is'>[] = [
       /^let NetworkPolicy clients admit the nodes’ addresses.* first list yours in spec\.loadBalancerSourceRanges/,
       async (site) => {
         const clients = [site.lan.client, site.lan.watcher]
-        await site.apply(service('shop', { ...shopTo(HTTP_PORT), loadBalancerSourceRanges: clients.map(toCidr) }))
+        await site.apply(service('shop', { ...shopTo(HTTP_PORT), ...OF_PODS, loadBalancerSourceRanges: clients.map(toCidr) }))
         await admit(site, 'clients', [...clients, ...site.lan.nodes])
       },
     ),
     async arrange(site) {
-      await addShop(site, shopTo(HTTP_PORT))
+      await addShop(site, { ...shopTo(HTTP_PORT), ...OF_PODS })
       return admit(site, 'clients', [site.lan.client, site.lan.watcher])
     },
   },
@@ -198,7 +201,7 @@ const UNREACHABLE: readonly Omit<Row, 'is'>[] = [
     fix: CHECK_PORT,
     async arrange(site) {
       await site.apply(policy('open', { podSelector: {}, ingress: [{}] }))
-      return addShopTo(site, 8080)
+      return addShopTo(site, 8080, OF_PODS)
     },
   },
   {
@@ -209,7 +212,7 @@ const UNREACHABLE: readonly Omit<Row, 'is'>[] = [
       (site) => admit(site, 'clients', [site.lan.client, site.lan.watcher, ...site.lan.nodes]),
     ),
     async arrange(site) {
-      await addShop(site, shopTo(HTTP_PORT))
+      await addShop(site, { ...shopTo(HTTP_PORT), ...OF_PODS })
       return admit(site, 'deny', [])
     },
   },
@@ -281,7 +284,7 @@ const RESTRICTED: readonly Omit<Row, 'is'>[] = [
     async arrange(site) {
       const { ip } = site.lan.client
       await site.apply(policyFor('only-client', [site.lan.client]))
-      return addShopBehind(site, `ip saddr != ${ip} reject`)
+      return addShopBehind(site, `ip saddr != ${ip} reject`, OF_PODS)
     },
   },
   ...[

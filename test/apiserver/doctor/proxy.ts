@@ -45,9 +45,9 @@ export const policy = (name: string, spec: PlainObject): PlainObject => ({
 })
 
 /** Plays the EndpointSlice controller and kube-proxy for pods whose only port is HTTP_PORT, and has no name. */
-export async function addShopTo(site: Site, targetPort: number | string): Promise<Heal> {
+export async function addShopTo(site: Site, targetPort: number | string, spec: PlainObject = {}): Promise<Heal> {
   const isName = typeof targetPort === 'string'
-  const heal = await addShopBehind(site, isName ? 'reject' : `redirect to ${targetPort}`, shopTo(targetPort))
+  const heal = await addShopBehind(site, isName ? 'reject' : `redirect to ${targetPort}`, { ...shopTo(targetPort), ...spec })
   await site.apply({ ...endpoints('shop'), ports: isName ? null : [{ name: '', port: targetPort }] })
   return heal
 }
