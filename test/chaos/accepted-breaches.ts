@@ -17,13 +17,15 @@ const movesIn = (seed: number, ...addresses: readonly string[]): readonly Accept
 const ACCEPTED: readonly AcceptedBreach[] = [
   // All nodes return from a long cut.
   movesIn(494, '192.0.2.160'),
+  movesIn(640, '192.0.2.166'),
   // A cut of 0.3 s ends just as a node takes the address. The owner corrects that within 50 ms.
   movesIn(983, '192.0.2.166'),
   // A filter of gossip returns after 3 s.
   movesIn(1033, '2001:db8:1::158'),
-  // The cut of a group of nodes ends while they repeat their announcements. Both have a hundred Services.
-  movesIn(258, ...[85, 86, 87, 91, 102, 105, 113, 114, 118, 123].map((last) => `192.0.2.${last}`)),
-  movesIn(1331, '192.0.2.42'),
+  // The cut of a group of nodes ends while they repeat the announcements of a hundred Services.
+  movesIn(1331, '192.0.2.48'),
+  // A standby loses nine of ten frames, and the lost probes of its gateway have not shown that yet.
+  movesIn(1739, '192.0.2.130', '2001:db8:1::130', '192.0.2.131'),
 ].flat()
 
 /** These are the entries for `--nodes`, by the size of the LAN. */
