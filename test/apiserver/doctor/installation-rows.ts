@@ -177,7 +177,7 @@ export const INSTALLATION_ROWS: readonly Row[] = [
     name: 'the node with the only pod of a Local Service has lost its cable',
     is: 'down',
     service: 'shop',
-    says: /carrier +n2: link down: there is no carrier on eth0.*check the cable/s,
+    says: /speakers +n2: lost: none of its interfaces has a carrier.*check the cable/s,
     onLaptop: /health +n2: isolated .*cable/s,
     fix: byHand(/^check the cable/, 'a cable'),
     async arrange(site) {
