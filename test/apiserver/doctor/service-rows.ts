@@ -97,8 +97,19 @@ const ROWS: readonly (Omit<Row, 'is' | 'service'> & Partial<Row>)[] = [
   },
   {
     name: 'no pod of the Service is ready',
-    says: /owners +default\/shop: no ready pod.*readiness of its pods/s,
-    fix: byHand(/^check the selector of the Service and the readiness of its pods/, 'a repair of the application'),
+    says: /owners +default\/shop: no ready pod.*no pod with the labels app=shop is ready/,
+    fix: byHand(/^find out why: kubectl .*describe pods -l app=shop/, 'a repair of the application'),
+    async arrange(site) {
+      await site.apply(workload('Deployment', 'shop', { app: 'shop' }))
+      await site.apply(endpoints('shop', NODES, false))
+      await site.apply(service('shop', { selector: { app: 'shop' } }))
+      return () => site.apply(endpoints('shop'))
+    },
+  },
+  {
+    name: 'the Service has no selector, and no ready endpoint',
+    says: /owners +default\/shop: no ready pod.*it has no selector/,
+    fix: byHand(/^check the program that should write its EndpointSlice/, 'a repair of that program'),
     async arrange(site) {
       await site.apply(endpoints('shop', NODES, false))
       await site.apply(service('shop'))

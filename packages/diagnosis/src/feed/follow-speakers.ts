@@ -9,6 +9,7 @@
 import { OWNERS_PING_MS } from '@clarion/core'
 import { type Clock, systemClock } from '@clarion/program'
 import type { ClusterConnection } from '../cluster/connection.ts'
+import { hasOtherAnnouncer } from '../evidence/survey.ts'
 import { HANDOVER_MS, type Testimony } from '../ownership/testimony.ts'
 import { FollowedSpeaker, type FollowerDeps, MIN_SKEW_MS } from './followed-speaker.ts'
 import { MoveLog } from './move-log.ts'
@@ -58,7 +59,8 @@ export function followSpeakers(connection: ClusterConnection, options: FeedOptio
   const areAllSilent = (): boolean =>
     clock.now() - lastHeardAt >= ALL_SILENT_AFTER_MS || !followed.values().some(({ testimony }) => testimony !== undefined)
   const chooseTestimonies = (): Testimonies => {
-    const areOld = lastHeard.length > 0 && areAllSilent()
+    // If the speakers were uninstalled, nobody is expected to answer.
+    const areOld = lastHeard.length > 0 && areAllSilent() && !hasOtherAnnouncer(connection)
     return { testimonies: areOld ? lastHeard : listTestimonies(), areOld }
   }
 
