@@ -99,6 +99,7 @@ async function empty(setting: Setting): Promise<void> {
   tellSingle('controller', 0, await single(setting))
   await settled(setting, 0)
   await stop(controller)
+  await well(setting.admin, 'DELETE', CLAIMS)
   await bareSingle(setting, 0)
   if (setting.metallb !== undefined) await metallbSingle(setting, setting.metallb)
 }
@@ -153,9 +154,7 @@ async function present(setting: Setting, names: readonly string[], first: Awaite
   const { admin, server } = setting
   const assigned = Math.max(...setting.watch.since.values())
   const other = setting.bystander()
-  await settled(setting, services)
   tellSingle('controller, while it writes conditions', services, await single(setting))
-  await settled(setting, services)
   const written = await quiet(server, 'controller')
   const waits = other.log.lines.slice(1).filter(({ at }) => at <= epoch() - (performance.now() - written))
   await other.kill()

@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict'
+import { randomUUID } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { type Summary, summarize } from '@clarion/lab/judges/measure'
-import { CLAIMS, count, createService, deleteService, each } from './services.ts'
+import { inside } from './inside.ts'
+import { CLAIMS, createService, deleteService, each, listed } from './services.ts'
 import type { Setting } from './setting.ts'
 
 const SERIES = 50
@@ -15,9 +17,12 @@ export interface Single {
   readonly together: Summary
 }
 
-/** One new Service at a time, beside the existing ones. They are deleted when this resolves; their claims are left to the caller. */
+/**
+ * One new Service at a time, beside the existing ones. They are deleted when this resolves; their claims are left to the caller.
+ * Each series has new names, because a recreated Service would get its address back from the cooldown.
+ */
 export async function single({ admin, watch }: Setting): Promise<Single> {
-  const names = Array.from({ length: SERIES }, (_, i) => `one-${i}`)
+  const names = Array.from({ length: SERIES }, () => `one-${randomUUID()}`)
   const [create, beyond, together]: [number[], number[], number[]] = [[], [], []]
   for (const name of names) {
     const [sent, answered, seen] = await createAndSee({ admin, watch }, name)
@@ -41,10 +46,15 @@ export async function createAndSee({ admin, watch }: Pick<Setting, 'admin' | 'wa
   return [sent, answered, seen] as const
 }
 
-/** Resolves when there are so many claims. */
-export async function settled({ admin }: Pick<Setting, 'admin'>, claims: number): Promise<void> {
-  for (const deadline = performance.now() + WITHIN; (await count(admin, CLAIMS)) !== claims; await sleep(100)) {
-    assert.ok(performance.now() < deadline, `${await count(admin, CLAIMS)} claims, not ${claims}`)
+/** Resolves when there are so many claims, apart from those in cooldown. */
+export async function settled({ admin }: Pick<Setting, 'admin'>, wanted: number): Promise<void> {
+  const deadline = performance.now() + WITHIN
+  for (;;) {
+    const claims = [...(await listed(admin, CLAIMS)).values()]
+    const inUse = claims.filter((claim) => inside(claim, 'status', 'phase') !== 'Resting').length
+    if (inUse === wanted) return
+    assert.ok(performance.now() < deadline, `${inUse} claims, not ${wanted}`)
+    await sleep(APART)
   }
 }
 
