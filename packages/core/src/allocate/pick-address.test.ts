@@ -72,6 +72,23 @@ describe('addresses that are probably taken', () => {
   test('a pool of nothing but node addresses assigns them', () =>
     expect(open([lan('192.0.2.3/32')], { nodes: ['192.0.2.3'] }).create('a')).toBe('192.0.2.3'))
 
+  test.each([
+    ['.0 and a node', '192.0.2.0-192.0.2.1', ['192.0.2.1'], ['192.0.2.1', 'PoolsExhausted']],
+    [
+      'a node at .255, another node and a free address',
+      '192.0.2.255-192.0.3.2',
+      ['192.0.2.255', '192.0.3.1'],
+      ['192.0.3.2', 'PoolsExhausted'],
+    ],
+  ])('avoidBuggyIPs in a pool of %s', (_, range, nodes, outcomes) => {
+    const pool = lan(range)
+    const site = open([{ ...pool, spec: { ...pool.spec, avoidBuggyIPs: true } }], { nodes })
+    expect([site.create('a'), site.create('b')]).toEqual(outcomes)
+  })
+
+  test('a free IPv6 address does not keep the IPv4 address of a node back', () =>
+    expect(open([lan('192.0.2.3/32', '2001:db8::8/128')], { nodes: ['192.0.2.3'] }).create('a')).toBe('192.0.2.3'))
+
   test('a recreated Service does not return to one', () => {
     const site = open([lan('192.0.2.1-192.0.2.2')], { router: '192.0.2.1' })
     expect(site.create('a', { ips: ['192.0.2.1'], from: 'lan' })).toBe('192.0.2.1')
