@@ -129,11 +129,14 @@ test('a Service whose writes are refused is pending, and only for that reason', 
 })
 
 test.each([
-  ['all of its IPv4 addresses', '10.0.0.0/30', { cluster: 0, free: 3 }],
-  ['some of them', '10.0.0.0/31', { cluster: 1, free: 2 }],
-])('the free addresses of a pool in which nodes have %s', async (_, ofNodes, { cluster, free }) => {
+  ['all of its IPv4 addresses', '10.0.0.0/30', [], { cluster: 0, free: 3 }],
+  ['some of them', '10.0.0.0/31', [], { cluster: 1, free: 2 }],
+  ['all, and some are assigned only on request', '10.0.0.0/30', ['10.0.0.2', '10.0.0.3'], { cluster: 3, free: 0 }],
+  ['all, and an IPv6 address is assigned only on request', '10.0.0.0/30', ['2001:db8::1'], { cluster: 0, free: 3 }],
+])('the free addresses of a pool in which the cluster uses %s', async (_, used, onRequest, { cluster, free }) => {
   const web = service({ name: 'web', ips: ['10.0.0.0'] })
-  const lan = pool('lan', ['10.0.0.0/30', '2001:db8::/126'], { usedByCluster: cidrs(ofNodes) })
+  const nodeIps = new Map(onRequest.flatMap((text) => parseIp(text) ?? []).map((ip) => [ip, 'n1']))
+  const lan = pool('lan', ['10.0.0.0/30', '2001:db8::/126'], { usedByCluster: cidrs(used), nodeIps })
   const metrics = controllerMetrics('1')
   metrics.count(
     rebuildAddressIndex({

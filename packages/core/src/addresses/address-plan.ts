@@ -147,13 +147,16 @@ function countStates(ranges: readonly PlannedRange[]): PoolPlan['counts'] {
 /**
  * Returns the counts from which alerts tell how full a pool is. If the cluster uses all its addresses of a family, as in a pool of the
  * nodes' own IPs, the unassigned ones count as free. Such a pool would otherwise look full from its first Service on.
+ * This does not hold if the pool has node IPs by accident, because those are assigned only on request.
  */
 export function countForAlerts({ view, ranges, counts }: PoolPlan): PoolPlan['counts'] {
   const ordinary = subtractSpans(ranges, (view.usedByCluster ?? []).map(spanOfCidr))
+  const onlyOnRequest = [...(view.nodeIps?.keys() ?? [])]
   return new Map(
     Array.from(counts, ([family, count]) => {
       const hasOrdinary = ordinary.some((span) => span.family === family)
-      return [family, hasOrdinary ? count : { ...count, cluster: 0n, free: count.cluster }]
+      if (hasOrdinary || onlyOnRequest.some((ip) => familyOf(ip) === family)) return [family, count]
+      return [family, { ...count, cluster: 0n, free: count.cluster }]
     }),
   )
 }
