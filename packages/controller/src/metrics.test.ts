@@ -131,7 +131,8 @@ test('a Service whose writes are refused is pending, and only for that reason', 
 test.each([
   ['all of its IPv4 addresses', '10.0.0.0/30', [], { cluster: 0, free: 3 }],
   ['some of them', '10.0.0.0/31', [], { cluster: 1, free: 2 }],
-  ['all, and some are assigned only on request', '10.0.0.0/30', ['10.0.0.2', '10.0.0.3'], { cluster: 3, free: 0 }],
+  ['all, and some are assigned only on request', '10.0.0.0/30', ['10.0.0.2', '10.0.0.3'], { cluster: 2, free: 1 }],
+  ['all, and the rest is assigned only on request', '10.0.0.0/30', ['10.0.0.1', '10.0.0.2', '10.0.0.3'], { cluster: 3, free: 0 }],
   ['all, and an IPv6 address is assigned only on request', '10.0.0.0/30', ['2001:db8::1'], { cluster: 0, free: 3 }],
 ])('the free addresses of a pool in which the cluster uses %s', async (_, used, onRequest, { cluster, free }) => {
   const web = service({ name: 'web', ips: ['10.0.0.0'] })
@@ -155,4 +156,19 @@ test.each([
       '{pool="lan",family="ipv6",state="free"} 4',
     ]),
   )
+})
+
+test('an address that avoidBuggyIPs leaves out does not make a pool of node IPs look full', async () => {
+  const lan = pool('lan', ['10.0.0.252/30', '10.0.1.0/32'], { avoidBuggyIps: true, usedByCluster: cidrs('10.0.0.252/30') })
+  const metrics = controllerMetrics('1')
+  metrics.count(
+    rebuildAddressIndex({
+      services: new Map(),
+      claims: new Map(),
+      namespaces: new Map(),
+      config: { pools: [lan], l2Advertisements: [], bgp: undefined },
+      lbClass: undefined,
+    }),
+  )
+  expect(await seriesOf(metrics, 'clarion_pool_addresses')).toContain('{pool="lan",family="ipv4",state="free"} 3')
 })

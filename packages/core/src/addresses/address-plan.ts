@@ -146,17 +146,20 @@ function countStates(ranges: readonly PlannedRange[]): PoolPlan['counts'] {
 
 /**
  * Returns the counts from which alerts tell how full a pool is. If the cluster uses all its addresses of a family, as in a pool of the
- * nodes' own IPs, the unassigned ones count as free. Such a pool would otherwise look full from its first Service on.
- * This does not hold if the pool has node IPs by accident, because those are assigned only on request.
+ * nodes' own IPs, those that a Service can get without a request count as free. Such a pool would otherwise look full from its first
+ * Service on.
  */
 export function countForAlerts({ view, ranges, counts }: PoolPlan): PoolPlan['counts'] {
   const ordinary = subtractSpans(ranges, (view.usedByCluster ?? []).map(spanOfCidr))
-  const onlyOnRequest = [...(view.nodeIps?.keys() ?? [])]
+  const unassigned = ranges.flatMap(({ stretches }) => stretches.filter(({ state }) => state === 'cluster'))
+  const assignable = subtractSpans(unassigned, Array.from(view.nodeIps?.keys() ?? [], spanOf))
+  const sizeOf = (spans: readonly Span[], family: Family): bigint =>
+    spans.filter((span) => span.family === family).reduce((sum, span) => sum + countAddresses(span, view), 0n)
   return new Map(
     Array.from(counts, ([family, count]) => {
-      const hasOrdinary = ordinary.some((span) => span.family === family)
-      if (hasOrdinary || onlyOnRequest.some((ip) => familyOf(ip) === family)) return [family, count]
-      return [family, { ...count, cluster: 0n, free: count.cluster }]
+      if (sizeOf(ordinary, family) > 0n) return [family, count]
+      const free = sizeOf(assignable, family)
+      return [family, { ...count, cluster: count.cluster - free, free }]
     }),
   )
 }
