@@ -61,6 +61,18 @@ export function spanSize({ first, last }: Span): bigint {
   return last - first + 1n
 }
 
+/** Counts the addresses of a span, without those that avoidBuggyIPs leaves out. A lone .0 then counts as 0, and not as -1 as in MetalLB. */
+export function countAddresses(span: Span, { avoidBuggyIps }: { readonly avoidBuggyIps: boolean }): bigint {
+  const avoids = avoidBuggyIps && span.family === 'ipv4'
+  return spanSize(span) - (avoids ? ending(0n, span) + ending(255n, span) : 0n)
+}
+
+/** Counts the IPv4 addresses of a span that end in this byte. */
+function ending(byte: bigint, { first, last }: Span): bigint {
+  // `(n - byte) >> 8` grows by one at each address n that ends in `byte`.
+  return ((last - byte) >> 8n) - ((first - 1n - byte) >> 8n)
+}
+
 /** Returns the intersection of two spans, or undefined if they have no address in common. */
 export function spansMeet(a: Span, b: Span): Span | undefined {
   const { first } = a.first < b.first ? b : a

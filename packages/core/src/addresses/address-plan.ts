@@ -9,9 +9,8 @@
  */
 import { type Family, familyOf, type Ip, ipFromInt, ipToInt } from '@clarion/inet'
 import type { PoolView, ServiceKey } from '../facts.ts'
-import { countAddresses } from '../pools/pool.ts'
 import type { Reservation, Reserved } from '../reserve/reservations.ts'
-import { compareSpans, parseSpan, type Span, spanOf, spanOfCidr, spansWithin, subtractSpans } from '../span.ts'
+import { compareSpans, countAddresses, parseSpan, type Span, spanOf, spanOfCidr, spansWithin, subtractSpans } from '../span.ts'
 import type { AddressIndex, Holding } from './address-index.ts'
 
 /** The state `cluster` means that nodes, pods, cluster IPs or spec.externalIPs use the address, so it is assigned last. */

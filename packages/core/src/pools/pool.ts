@@ -7,7 +7,7 @@ import { type Cidr, type Family, familyOf, type Ip, ipFromInt } from '@clarion/i
 import type { WritePoolStatus } from '../effects.ts'
 import type { PoolView } from '../facts.ts'
 import type { Reserved } from '../reserve/reservations.ts'
-import { joinSpans, type Span, spanOf, spanOfCidr, spanSize, spansMeet, spansWithin } from '../span.ts'
+import { countAddresses, joinSpans, type Span, spanOf, spanOfCidr, spansMeet, spansWithin } from '../span.ts'
 import type { InitialMask } from './bit-trie.ts'
 import {
   type Block,
@@ -185,18 +185,6 @@ function endingIn0Or255(cidr: Cidr): InitialMask {
     const ends255 = 255 - low
     return (low === 0 ? 1 : 0) | (ends255 < 32 ? 1 << ends255 : 0)
   }
-}
-
-/** Counts the addresses of a span, without those that avoidBuggyIPs leaves out. A lone .0 then counts as 0, and not as -1 as in MetalLB. */
-export function countAddresses(span: Span, { avoidBuggyIps }: Pick<PoolView, 'avoidBuggyIps'>): bigint {
-  const avoids = avoidBuggyIps && span.family === 'ipv4'
-  return spanSize(span) - (avoids ? ending(0n, span) + ending(255n, span) : 0n)
-}
-
-/** Counts the IPv4 addresses of a span that end in this byte. */
-function ending(byte: bigint, { first, last }: Span): bigint {
-  // `(n - byte) >> 8` grows by one at each address n that ends in `byte`.
-  return ((last - byte) >> 8n) - ((first - 1n - byte) >> 8n)
 }
 
 // The counters in a pool's status are capped at the largest int64. MetalLB's overflow and become negative.
