@@ -65,3 +65,53 @@ describe('chosen addresses', () => {
     expect(chosen()).toEqual([])
   })
 })
+
+describe('an address that was dropped for an exclusion', () => {
+  const [A, B, C] = ['198.51.100.0', '198.51.100.1', '198.51.100.2']
+  const ONE = { pool: 'web', ipv4: 1 }
+  const first = reservation('first', { fromPool: ONE })
+  const second = reservation('second', { fromPool: ONE }, { created: 1 })
+  const exclusionOf = (...addresses: string[]) => reservation('router', { mode: 'Exclude', addresses }, { created: 2 })
+
+  /** The reservation chooses A, and drops it. The result lets the controller choose for other objects, and returns their choices. */
+  function drop(dropping = first, exclusion = exclusionOf(A)) {
+    const { index, choices } = stage([])
+    const chooseFor = (...objects: (typeof first)[]) => {
+      choices.useReservations(index, objects)
+      choices.choose(index)
+      choices.useReservations(index, objects)
+      return objects.map(({ name }) => index.constraints.reserved.get(name)?.chosen.join())
+    }
+    expect(chooseFor(dropping)[0]).toContain(A)
+    expect(chooseFor(dropping, exclusion)[0]).not.toContain(A)
+    return { choices, chooseFor }
+  }
+
+  test('goes to no other reservation while its write may be under way', () => {
+    expect(drop().chooseFor(first, second)).toEqual([B, C])
+  })
+
+  test('goes back to its own reservation if that has found no other', () => {
+    expect(drop(first, exclusionOf('198.51.100.0/30')).chooseFor(first, second)).toEqual([A, B])
+  })
+
+  test('is free when the status has another, even if the other family is still missing', () => {
+    const dual = reservation('dual', { fromPool: { ...ONE, ipv6: 1 } })
+    expect(drop(dual).chooseFor({ ...dual, chosen: [B] }, second)).toEqual([B, A])
+  })
+
+  test('is not free when the status has only the other family', () => {
+    const dual = reservation('dual', { fromPool: { ...ONE, ipv6: 1 } }, { chosen: ['2001:db8::1'] })
+    expect(drop(dual).chooseFor(dual, second)).toEqual([`2001:db8::1,${B}`, C])
+  })
+
+  test('is free when its reservation is deleted', () => {
+    expect(drop().chooseFor(second)).toEqual([A])
+  })
+
+  test('is free for a new leader', () => {
+    const { choices, chooseFor } = drop()
+    choices.forget()
+    expect(chooseFor(first, second)).toEqual([B, A])
+  })
+})

@@ -4,9 +4,12 @@
  * The controller remembers a choice until the status of the reservation shows it. Meanwhile the addresses are reserved in its index, and
  * no Service gets them, not even one that the reservation is for. If the controller stops before it has written the status, the addresses
  * are free again.
+ *
+ * If another reservation lists such an address meanwhile, the controller drops the choice. Its write may already be under way, and still
+ * succeed. So no other reservation chooses that address, even if it becomes free again, until the status shows how the choice has ended.
  */
 
-import { type Family, familyOf, type Ip } from '@clarion/inet'
+import { type Family, familyOf, type Ip, parseIp } from '@clarion/inet'
 import type { AddressIndex } from '../addresses/address-index.ts'
 import { assignedTo } from '../addresses/own-addresses.ts'
 import type { ServiceView } from '../facts.ts'
@@ -19,12 +22,15 @@ import { compareIps } from '../sorted.ts'
 export class ChosenAddresses {
   /** The addresses that this controller has chosen, by the uid of the reservation. */
   readonly #choices = new Map<string, readonly Ip[]>()
+  /** The dropped addresses that a status may still get, each with the uid of that reservation. */
+  readonly #dropped = new Map<Ip, string>()
 
   /** Passes the current reservations to the index, together with the addresses that this controller has chosen for them. */
   useReservations(index: AddressIndex, objects: Iterable<ReservationView>): void {
     const all = [...objects]
-    const uids = new Set(all.map(({ uid }) => uid))
-    for (const uid of this.#choices.keys()) if (!uids.has(uid)) this.#choices.delete(uid)
+    const byUid = new Map(all.map((object) => [object.uid, object]))
+    for (const uid of this.#choices.keys()) if (!byUid.has(uid)) this.#choices.delete(uid)
+    for (const [ip, uid] of this.#dropped) if (!lacksAddresses(byUid.get(uid), familyOf(ip))) this.#dropped.delete(ip)
     this.#dropOvertaken(index, all)
     index.useReservations(all.map((object) => this.#withProposed(object)))
   }
@@ -35,15 +41,17 @@ export class ChosenAddresses {
     if (proposing.length === 0) return
     index.useReservations(objects)
     for (const { uid, chosen } of proposing) {
+      const ours = this.#choices.get(uid) ?? []
       const mayStay = (ip: Ip) => chosen.includes(ip) || index.constraints.reserved.of(ip) === undefined
-      this.#choices.set(uid, this.#choices.get(uid)?.filter(mayStay) ?? [])
+      for (const ip of ours) if (!mayStay(ip)) this.#dropped.set(ip, uid)
+      this.#choices.set(uid, ours.filter(mayStay))
     }
   }
 
   /** Chooses addresses for the reservations that have too few. If it returns true, call `useReservations` to reserve them in the index. */
   choose(index: AddressIndex): boolean {
     let hasChosen = false
-    for (const [{ object, chosen: before }, { chosen: after }] of chooseAddresses(index)) {
+    for (const [{ object, chosen: before }, { chosen: after }] of this.findOpen(index)) {
       if (after.length === before.length) continue
       this.#choices.set(object.uid, after)
       hasChosen = true
@@ -51,9 +59,15 @@ export class ChosenAddresses {
     return hasChosen
   }
 
+  /** Returns what the reservations with too few addresses would get now, and why they would still lack some. */
+  findOpen(index: AddressIndex): ReadonlyMap<Reservation, Choice> {
+    return chooseAddresses(index, this.#dropped)
+  }
+
   /** Drops all choices, because another controller may have assigned those addresses meanwhile. */
   forget(): void {
     this.#choices.clear()
+    this.#dropped.clear()
   }
 
   /**
@@ -67,6 +81,13 @@ export class ChosenAddresses {
   }
 }
 
+/** Whether a reservation exists, and its status shows fewer addresses of a family than it asks for. */
+function lacksAddresses(object: ReservationView | undefined, family: Family): boolean {
+  if (object === undefined) return false
+  const shown = object.chosen.flatMap((text) => parseIp(text) ?? []).filter((ip) => familyOf(ip) === family)
+  return shown.length < (object.spec.fromPool?.[family] ?? 0)
+}
+
 /** The addresses for a reservation with spec.fromPool: first those that its Services already have, then the lowest free ones. */
 export interface Choice {
   /** The addresses that were chosen earlier, followed by the new ones. */
@@ -77,30 +98,34 @@ export interface Choice {
 
 /**
  * Returns a choice for each reservation that has fewer addresses than it asks for. No two reservations get the same address. The pools
- * are left as they were.
+ * are left as they were. A free address in `dropped` goes only to the reservation whose uid it has there.
  */
-export function chooseAddresses(index: AddressIndex): ReadonlyMap<Reservation, Choice> {
+export function chooseAddresses(
+  index: AddressIndex,
+  dropped: ReadonlyMap<Ip, string> = new Map(),
+): ReadonlyMap<Reservation, Choice> {
   const { pools, constraints } = index
   const choices = new Map<Reservation, Choice>()
   if (pools === undefined) return choices
-  const round: Round = { index, pools, adopted: new Set(), taken: [] }
+  const round: Round = { index, pools, adopted: new Set(), taken: new Map() }
   for (const reservation of constraints.reserved.all()) {
     const { fromPool, chosen } = reservation
     if (fromPool === undefined) continue
+    const isDroppedByOther = (ip: Ip) => dropped.has(ip) && dropped.get(ip) !== reservation.object.uid
     const added: Ip[] = []
     let missing: Choice['missing']
     for (const family of ['ipv4', 'ipv6'] as const) {
       const wanted = (fromPool[family] ?? 0) - chosen.filter((ip) => familyOf(ip) === family).length
       if (wanted <= 0) continue
       const held = adoptHeld(reservation, family, wanted, round)
-      const free = takeFree(fromPool.pool, family, wanted - held.length, round)
+      const free = takeFree(fromPool.pool, family, wanted - held.length, isDroppedByOther, round)
       added.push(...held, ...free.chosen)
       missing = free.missing ?? missing
     }
     if (added.length > 0 || missing !== undefined) choices.set(reservation, { chosen: [...chosen, ...added], missing })
   }
   // The free addresses were marked as taken only so that no two reservations get the same one.
-  for (const { pool, block, offset } of round.taken) pool.release(block, offset)
+  for (const { pool, block, offset } of round.taken.values()) pool.release(block, offset)
   return choices
 }
 
@@ -111,7 +136,7 @@ interface Round {
   /** The chosen addresses that Services already have, or that are in cooldown. */
   readonly adopted: Set<Ip>
   /** The chosen addresses that were free. They are marked as taken in their pools until the call ends. */
-  readonly taken: PoolPosition[]
+  readonly taken: Map<Ip, PoolPosition>
 }
 
 /** Chooses up to `count` addresses that the reservation's Services already have. */
@@ -123,23 +148,27 @@ function adoptHeld(reservation: Reservation, family: Family, count: number, { in
 }
 
 /**
- * Chooses up to `count` free addresses, and marks them as taken. In a pool that follows NetBox, it chooses none until a sync
- * has covered the whole pool.
+ * Chooses up to `count` free addresses that are not to be skipped, and marks them as taken. In a pool that follows NetBox, it chooses none
+ * until a sync has covered the whole pool.
  */
-function takeFree(poolName: string, family: Family, count: number, round: Round): Choice {
-  const { index, pools } = round
-  const pool = pools.get(poolName)
-  const { constraints } = index
+function takeFree(poolName: string, family: Family, count: number, mustSkip: (ip: Ip) => boolean, round: Round): Choice {
+  if (count === 0) return { chosen: [], missing: undefined }
+  const { constraints } = round.index
   const awaitsNetBox = constraints.unseenIn(poolName).length > 0 || constraints.whyNotSynced(poolName) !== undefined
+  if (awaitsNetBox) return { chosen: [], missing: 'NetBoxAwaited' }
+  const pool = round.pools.get(poolName)
+  if (pool === undefined) return { chosen: [], missing: 'PoolUnknown' }
+
   const chosen: Ip[] = []
+  const skipped: Ip[] = []
   while (chosen.length < count) {
-    if (awaitsNetBox) return { chosen, missing: 'NetBoxAwaited' }
-    if (pool === undefined) return { chosen, missing: 'PoolUnknown' }
     const ip = takeNext(pool, family, round)
-    if (ip === undefined) return { chosen, missing: 'PoolExhausted' }
-    chosen.push(ip)
+    if (ip === undefined) break
+    if (mustSkip(ip)) skipped.push(ip)
+    else chosen.push(ip)
   }
-  return { chosen, missing: undefined }
+  for (const ip of skipped) giveBack(ip, round)
+  return { chosen, missing: chosen.length < count ? 'PoolExhausted' : undefined }
 }
 
 /** Takes a free address, or else the oldest one in cooldown, or else one that is probably taken. Services use the same order. */
@@ -155,10 +184,18 @@ function takeNext(pool: Pool, family: Family, { index, pools, adopted, taken }: 
   }
   const ip = free ?? pool.lowestUsedByCluster(family)
   const position = ip && pools.find(ip)
-  if (position === undefined) return undefined
+  if (ip === undefined || position === undefined) return undefined
   position.pool.take(position.block, position.offset)
-  taken.push(position)
+  taken.set(ip, position)
   return ip
+}
+
+/** Undoes `takeNext`, so that a later reservation of this round can choose the address. */
+function giveBack(ip: Ip, { adopted, taken }: Round): void {
+  const position = taken.get(ip)
+  position?.pool.release(position.block, position.offset)
+  taken.delete(ip)
+  adopted.delete(ip)
 }
 
 /**

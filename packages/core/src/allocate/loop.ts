@@ -15,7 +15,8 @@ import type { Decision } from '../addresses/decision.ts'
 import { type AddressFacts, rebuildAddressIndex } from '../addresses/rebuild-index.ts'
 import type { Effect, Outcome } from '../effects.ts'
 import type { Configuration, ServiceKey } from '../facts.ts'
-import { ChosenAddresses } from './chosen-addresses.ts'
+import type { Reservation } from '../reserve/reservations.ts'
+import { type Choice, ChosenAddresses } from './chosen-addresses.ts'
 import { allKeys, type Intent, plan, planOrder } from './plan.ts'
 import { type Doubts, type GuardOptions, ReleaseGuard } from './release-guard.ts'
 import { WorkQueue } from './work-queue.ts'
@@ -200,6 +201,11 @@ export class AllocationLoop {
     this.#indexReservations()
     this.#markWaiting()
     return true
+  }
+
+  /** Returns a choice for each reservation that still lacks addresses, with the reason. It reserves nothing. */
+  findOpenChoices(): ReadonlyMap<Reservation, Choice> {
+    return this.#choices.findOpen(this.index)
   }
 
   /** A new leader must call this, because another one may have chosen since. */

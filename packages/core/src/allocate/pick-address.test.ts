@@ -1,4 +1,5 @@
 /** Which address of a pool a new Service gets, from the operator's objects as the controller reads them. */
+import type { Ip } from '@clarion/inet'
 import { describe, expect, test } from '@jest/globals'
 import fc from 'fast-check'
 import { readConfig } from '../config/read-config.ts'
@@ -138,6 +139,19 @@ describe('a released address', () => {
     expect([...chooseAddresses(site.controller.index).values()]).toEqual([
       { chosen: ['192.0.2.9', '192.0.2.8'], missing: undefined },
     ])
+  })
+
+  test('is chosen only by the reservation that has dropped it', () => {
+    const site = open([lan('192.0.2.8/32')])
+    site.create('a')
+    site.remove('a')
+    const { index } = site.controller
+    const spec = { fromPool: { pool: 'lan', ipv4: 1 } }
+    index.useReservations([reservation('older', spec), reservation('younger', spec, { created: 1 })])
+    for (const name of ['older', 'younger']) {
+      const choices = [...chooseAddresses(index, new Map([['192.0.2.8' as Ip, `uid-${name}`]]))]
+      expect(choices.flatMap(([reserving, { chosen }]) => chosen.map(() => reserving.name))).toEqual([name])
+    }
   })
 
   test('is chosen again by a reservation that binds its Service', () => {
