@@ -84,7 +84,7 @@ describe('an address that was dropped for an exclusion', () => {
     }
     expect(chooseFor(dropping)[0]).toContain(A)
     expect(chooseFor(dropping, exclusion)[0]).not.toContain(A)
-    return { choices, chooseFor }
+    return { index, choices, chooseFor }
   }
 
   test('goes to no other reservation while its write may be under way', () => {
@@ -107,6 +107,12 @@ describe('an address that was dropped for an exclusion', () => {
 
   test('is free when its reservation is deleted', () => {
     expect(drop().chooseFor(second)).toEqual([A])
+  })
+
+  test('is free in a pool of another name, where its reservation cannot choose it again', () => {
+    const { index, chooseFor } = drop(first, exclusionOf('198.51.100.0/30'))
+    index.usePools({ pools: [pool('renamed', ['198.51.100.0/30'])], l2Advertisements: [], bgp: undefined })
+    expect(chooseFor(first, reservation('second', { fromPool: { ...ONE, pool: 'renamed' } }))).toEqual(['', A])
   })
 
   test('is free for a new leader', () => {

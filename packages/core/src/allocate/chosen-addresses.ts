@@ -22,15 +22,15 @@ import { compareIps } from '../sorted.ts'
 export class ChosenAddresses {
   /** The addresses that this controller has chosen, by the uid of the reservation. */
   readonly #choices = new Map<string, readonly Ip[]>()
-  /** The dropped addresses that a status may still get, each with the uid of that reservation. */
-  readonly #dropped = new Map<Ip, string>()
+  /** The dropped addresses that a status may still get, each with that reservation. */
+  readonly #dropped = new Map<Ip, ReservationView>()
 
   /** Passes the current reservations to the index, together with the addresses that this controller has chosen for them. */
   useReservations(index: AddressIndex, objects: Iterable<ReservationView>): void {
     const all = [...objects]
     const byUid = new Map(all.map((object) => [object.uid, object]))
     for (const uid of this.#choices.keys()) if (!byUid.has(uid)) this.#choices.delete(uid)
-    for (const [ip, uid] of this.#dropped) if (!lacksAddresses(byUid.get(uid), familyOf(ip))) this.#dropped.delete(ip)
+    for (const [ip, { uid }] of this.#dropped) if (!lacksAddresses(byUid.get(uid), familyOf(ip))) this.#dropped.delete(ip)
     this.#dropOvertaken(index, all)
     index.useReservations(all.map((object) => this.#withProposed(object)))
   }
@@ -40,10 +40,11 @@ export class ChosenAddresses {
     const proposing = objects.filter((object) => this.#withProposed(object).proposed?.length)
     if (proposing.length === 0) return
     index.useReservations(objects)
-    for (const { uid, chosen } of proposing) {
+    for (const object of proposing) {
+      const { uid, chosen } = object
       const ours = this.#choices.get(uid) ?? []
       const mayStay = (ip: Ip) => chosen.includes(ip) || index.constraints.reserved.of(ip) === undefined
-      for (const ip of ours) if (!mayStay(ip)) this.#dropped.set(ip, uid)
+      for (const ip of ours) if (!mayStay(ip)) this.#dropped.set(ip, object)
       this.#choices.set(uid, ours.filter(mayStay))
     }
   }
@@ -98,11 +99,11 @@ export interface Choice {
 
 /**
  * Returns a choice for each reservation that has fewer addresses than it asks for. No two reservations get the same address. The pools
- * are left as they were. A free address in `dropped` goes only to the reservation whose uid it has there.
+ * are left as they were. A free address in `dropped` is left to the reservation that has dropped it, as long as its pool has the address.
  */
 export function chooseAddresses(
   index: AddressIndex,
-  dropped: ReadonlyMap<Ip, string> = new Map(),
+  dropped: ReadonlyMap<Ip, ReservationView> = new Map(),
 ): ReadonlyMap<Reservation, Choice> {
   const { pools, constraints } = index
   const choices = new Map<Reservation, Choice>()
@@ -111,7 +112,10 @@ export function chooseAddresses(
   for (const reservation of constraints.reserved.all()) {
     const { fromPool, chosen } = reservation
     if (fromPool === undefined) continue
-    const isDroppedByOther = (ip: Ip) => dropped.has(ip) && dropped.get(ip) !== reservation.object.uid
+    const isDroppedByOther = (ip: Ip): boolean => {
+      const by = dropped.get(ip)
+      return by?.spec.fromPool?.pool === fromPool.pool && by.uid !== reservation.object.uid
+    }
     const added: Ip[] = []
     let missing: Choice['missing']
     for (const family of ['ipv4', 'ipv6'] as const) {
@@ -162,6 +166,8 @@ function takeFree(poolName: string, family: Family, count: number, mustSkip: (ip
   const chosen: Ip[] = []
   const skipped: Ip[] = []
   while (chosen.length < count) {
+    // A choice is for good, so it is better to wait for a skipped address than to take one in cooldown, or one that is probably taken.
+    if (skipped.length > 0 && pool.lowestFree(family) === undefined) break
     const ip = takeNext(pool, family, round)
     if (ip === undefined) break
     if (mustSkip(ip)) skipped.push(ip)

@@ -147,11 +147,22 @@ describe('a released address', () => {
     site.remove('a')
     const { index } = site.controller
     const spec = { fromPool: { pool: 'lan', ipv4: 1 } }
-    index.useReservations([reservation('older', spec), reservation('younger', spec, { created: 1 })])
-    for (const name of ['older', 'younger']) {
-      const choices = [...chooseAddresses(index, new Map([['192.0.2.8' as Ip, `uid-${name}`]]))]
-      expect(choices.flatMap(([reserving, { chosen }]) => chosen.map(() => reserving.name))).toEqual([name])
+    const both = [reservation('older', spec), reservation('younger', spec, { created: 1 })]
+    index.useReservations(both)
+    for (const dropping of both) {
+      const choices = [...chooseAddresses(index, new Map([['192.0.2.8' as Ip, dropping]]))]
+      expect(choices.flatMap(([reserving, { chosen }]) => chosen.map(() => reserving.name))).toEqual([dropping.name])
     }
+  })
+
+  test('is not chosen while a free address is only withheld', () => {
+    const site = open([lan('192.0.2.8/31')])
+    site.create('a')
+    site.remove('a')
+    const spec = { fromPool: { pool: 'lan', ipv4: 1 } }
+    site.controller.index.useReservations([reservation('vip', spec)])
+    const dropped = new Map([['192.0.2.9' as Ip, reservation('other', spec)]])
+    expect([...chooseAddresses(site.controller.index, dropped).values()]).toEqual([{ chosen: [], missing: 'PoolExhausted' }])
   })
 
   test('is chosen again by a reservation that binds its Service', () => {
