@@ -147,6 +147,17 @@ describe('a store', () => {
     expect(views.size).toBe(1)
   })
 
+  test('a response updates a cached object, and brings back none that the watch or a list has removed', () => {
+    const { one, views } = store()
+    for (const name of ['a', 'b', 'c']) one.put(object(name, 1, 'v'))
+    one.remove(object('a', 3, 'v'))
+    list(one, 4, [object('c', 1, 'v')])
+    one.update(object('a', 2, 'late'))
+    one.update(object('b', 2, 'late'))
+    one.update(object('c', 5, 'written'))
+    expect([...views]).toEqual([['x/c', 'written']])
+  })
+
   test('an object that may not go yet stays until it is dropped', () => {
     const asked: string[] = []
     const { one, views } = store((key) => {

@@ -100,6 +100,15 @@ export class ObjectStore<V> implements Sink {
     else this.#set(key, { version, view: projection.view })
   }
 
+  /**
+   * Puts an object only if it is still cached. A response may arrive after the watch or a list has removed the object, and no
+   * later event would remove it again.
+   */
+  update(object: unknown): void {
+    const key = keyOf(object)
+    if (key !== undefined && this.has(key)) this.put(object)
+  }
+
   end(version: string): void {
     const listedKeys = this.#listedKeys ?? new Set()
     const rewound = this.#isRewound

@@ -36,7 +36,7 @@ export async function writeOperatorStatus(
   const current = await deps.client.request({ method: 'GET', path })
   if (!current.ok) return outcomeOf(current)
   const before = isPlainObject(current.body) ? current.body : undefined
-  deps.facts.stores[kind].put(current.body)
+  deps.facts.stores[kind].update(current.body)
   if (textAt(before, 'metadata', 'uid') !== effect.uid) return refuse('Conflict', `${kind} ${effect.name} is another one now`)
   if (choseOthers(effect, before)) return refuse('Conflict', `${kind} ${effect.name} has chosen its addresses`)
   const body = operatorStatusObject(effect, before, deps.wallNow())
@@ -52,7 +52,7 @@ export async function writeOperatorStatus(
   // A 409 is returned as Unavailable, which is retried. The conflicting edit may change no view, and then triggers no new
   // reconcile.
   if (!answer.ok) return answer.status === 409 ? refuse('Unavailable', answer.message) : outcomeOf(answer)
-  deps.facts.stores[kind].put(answer.body)
+  deps.facts.stores[kind].update(answer.body)
   restorer.keep(effect.name, answer.body, writeAgain, createIntactCheck(answer.body, effect))
   return effect.do === 'write-reservation-status' ? backUpChoice(answer.body, deps) : DONE
 }
