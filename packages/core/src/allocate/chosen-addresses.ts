@@ -6,7 +6,8 @@
  * are free again.
  *
  * If another reservation lists such an address meanwhile, the controller drops the choice. Its write may already be under way, and still
- * succeed. So no other reservation chooses that address, even if it becomes free again, until the status shows how the choice has ended.
+ * succeed. So if the address becomes free again, the other reservations of its pool skip it until the status shows how the choice has ended.
+ * That can take for ever if the address has moved to another pool or a Service has it, so it is not withheld then.
  */
 
 import { type Family, familyOf, type Ip, parseIp } from '@clarion/inet'
