@@ -10,9 +10,9 @@ const vip = reservation('vip', { fromPool: { pool: 'web', ipv4: 2 }, allow: [{ n
 const asks = service({ name: 'a', askReservation: 'vip' })
 const other = service({ name: 'b' })
 
-function stage(views = [asks, other]) {
+function stage(views = [asks, other], pools = POOLS) {
   const services = new Map(views.map((view) => [view.key, view]))
-  const config = { pools: POOLS, l2Advertisements: [], bgp: undefined }
+  const config = { pools, l2Advertisements: [], bgp: undefined }
   const index = rebuildAddressIndex({ services, claims: new Map(), namespaces: new Map(), config, lbClass: undefined })
   const choices = new ChosenAddresses()
   const decided = (key: string) => {
@@ -66,6 +66,24 @@ describe('chosen addresses', () => {
   })
 })
 
+test.each([
+  ['does not exist', { name: 'other' }, 'PoolUnknown'],
+  ['has had no sync with NetBox', { netbox: { tag: 'prod' } }, 'NetBoxAwaited'],
+  ['is shared, and no sync has covered it', { isShared: true } as const, 'NetBoxAwaited'],
+])('a reservation chooses nothing if its pool %s', (_, fields, missing) => {
+  const { index, choices, tell } = stage([], [pool('web', ['198.51.100.0/30'], fields)])
+  tell()
+  expect([...choices.findOpen(index).values()]).toEqual([{ chosen: [], missing }])
+})
+
+test('a reservation does not wait for NetBox if its Services have all the addresses that it needs', () => {
+  const ips = ['198.51.100.2', '198.51.100.3']
+  const services = ips.map((ip, i) => service({ name: `s${i}`, askReservation: 'vip', ips: [ip] }))
+  const { index, choices, tell } = stage(services, [pool('web', ['198.51.100.0/30'], { netbox: { tag: 'prod' } })])
+  tell()
+  expect([...choices.findOpen(index).values()]).toEqual([{ chosen: ips, missing: undefined }])
+})
+
 describe('an address that was dropped for an exclusion', () => {
   const [A, B, C] = ['198.51.100.0', '198.51.100.1', '198.51.100.2']
   const ONE = { pool: 'web', ipv4: 1 }
@@ -107,6 +125,10 @@ describe('an address that was dropped for an exclusion', () => {
 
   test('is free when its reservation is deleted', () => {
     expect(drop().chooseFor(second)).toEqual([A])
+  })
+
+  test('is free when its reservation lists addresses instead', () => {
+    expect(drop().chooseFor({ ...first, spec: { addresses: [C] } }, second)).toEqual(['', A])
   })
 
   test('is free in a pool of another name, where its reservation cannot choose it again', () => {

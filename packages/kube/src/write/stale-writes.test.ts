@@ -220,6 +220,16 @@ describe('the choice of a reservation', () => {
   })
 
   test.each([
+    ['our own', {}, address],
+    ['that of another controller', OTHER_CHOICE, '192.0.2.9'],
+  ])('is in the cache before the watch reports it, if it is %s', async (_, change, stored) => {
+    const { server, cluster } = await openStaleController({ [DOOR]: { spec } })
+    server.patch(DOOR, change)
+    await cluster.perform(choose)
+    expect(cluster.facts.reservations.get('door')?.chosen).toEqual([stored])
+  })
+
+  test.each([
     ['another controller has chosen', OTHER_CHOICE, false],
     ['another controller chooses between the read and the write', OTHER_CHOICE, true],
     ['the reservation was created again', { metadata: { uid: 'another' } }, false],
