@@ -56,6 +56,17 @@ describe('chosen addresses', () => {
     expect(chosen()).toEqual(['198.51.100.3'])
   })
 
+  test('is free for other reservations once the status has replaced it', () => {
+    const { index, choices, tell } = stage([])
+    tell()
+    choices.choose(index)
+    tell()
+    const later = reservation('later', { fromPool: { pool: 'web', ipv4: 1 } }, { created: 1 })
+    choices.useReservations(index, [{ ...vip, chosen: ['198.51.100.3'] }, later])
+    const chosen = [...choices.findOpen(index).values()].flatMap((choice) => choice.chosen)
+    expect(chosen.sort()).toEqual(['198.51.100.0', '198.51.100.1', '198.51.100.3'])
+  })
+
   test('is forgotten with its reservation', () => {
     const { index, choices, tell, chosen } = stage()
     tell()
