@@ -5,8 +5,9 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { electionOrder } from '@clarion/lab/cluster/election'
-import type { KubeCluster } from '../../test/kubernetes/cluster.ts'
-import { cutPower, restorePower } from '../../test/kubernetes/connections/power-cut.ts'
+import { faultsOf } from '@clarion/lab/network/faults'
+import type { KubeCluster, KubeNode } from '../../test/kubernetes/cluster.ts'
+import { cutPower } from '../../test/kubernetes/connections/power-cut.ts'
 import { drainAndReboot } from '../../test/kubernetes/connections/reboot.ts'
 import { LAN_POOL, renderService, waitForPods } from '../../test/kubernetes/connections/site.ts'
 import { type Harm, startTraffic, type Traffic } from '../../test/kubernetes/connections/traffic.ts'
@@ -30,7 +31,18 @@ async function measureJoin(cluster: KubeCluster): Promise<Harm> {
   await cutPower(cluster, node)
   await cluster.kubectl(`delete node ${node.host.name}`)
   await cluster.kubectl(`delete pods --all-namespaces --field-selector spec.nodeName=${node.host.name} --force`)
-  return measureUpkeep(cluster, () => restorePower(cluster, node))
+  return measureUpkeep(cluster, () => joinCluster(cluster, node))
+}
+
+/** Resolves when the node has registered, and its pods are ready. */
+async function joinCluster(cluster: KubeCluster, node: KubeNode): Promise<void> {
+  faultsOf(cluster.lan).plugCable(node.host)
+  await cluster.powerOn(node)
+  await cluster.kubectl(`wait node ${node.host.name} --for=create --timeout=120s`)
+  // A kube-proxy that has started without its Node can exit when the Node appears, and here no DaemonSet restarts it.
+  await node.proxy.kill()
+  cluster.startProxy(node)
+  await waitForPods(cluster)
 }
 
 function measureRound(cluster: KubeCluster): Promise<Harm> {
