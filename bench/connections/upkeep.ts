@@ -38,10 +38,12 @@ async function measureJoin(cluster: KubeCluster): Promise<Harm> {
 async function joinCluster(cluster: KubeCluster, node: KubeNode): Promise<void> {
   faultsOf(cluster.lan).plugCable(node.host)
   await cluster.powerOn(node)
-  await cluster.kubectl(`wait node ${node.host.name} --for=create --timeout=120s`)
-  // A kube-proxy that has started without its Node can exit when the Node appears, and here no DaemonSet restarts it.
-  await node.proxy.kill()
+  await cluster.kubectl(`wait node ${node.host.name} --for=create --timeout=90s`)
+  // Both programs have started without their Node. When it appears, kube-proxy can exit, and here no DaemonSet restarts it. The kubelet
+  // backs off for two minutes before it reports the node as ready.
+  await Promise.all([node.proxy.kill(), node.kubelet.kill()])
   cluster.startProxy(node)
+  cluster.startKubelet(node)
   await waitForPods(cluster)
 }
 
