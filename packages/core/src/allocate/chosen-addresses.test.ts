@@ -79,7 +79,7 @@ describe('chosen addresses', () => {
 
 test.each([
   ['does not exist', { name: 'other' }, 'PoolUnknown'],
-  ['has had no sync with NetBox', { netbox: { tag: 'prod' } }, 'NetBoxAwaited'],
+  ['has had no sync with NetBox', { netbox: { tag: 'prod', spares: 0 } }, 'NetBoxAwaited'],
   ['is shared, and no sync has covered it', { isShared: true } as const, 'NetBoxAwaited'],
 ])('a reservation chooses nothing if its pool %s', (_, fields, missing) => {
   const { index, choices, tell } = stage([], [pool('web', ['198.51.100.0/30'], fields)])
@@ -90,7 +90,7 @@ test.each([
 test('a reservation does not wait for NetBox if its Services have all the addresses that it needs', () => {
   const ips = ['198.51.100.2', '198.51.100.3']
   const services = ips.map((ip, i) => service({ name: `s${i}`, askReservation: 'vip', ips: [ip] }))
-  const { index, choices, tell } = stage(services, [pool('web', ['198.51.100.0/30'], { netbox: { tag: 'prod' } })])
+  const { index, choices, tell } = stage(services, [pool('web', ['198.51.100.0/30'], { netbox: { tag: 'prod', spares: 0 } })])
   tell()
   expect([...choices.findOpen(index).values()]).toEqual([{ chosen: ips, missing: undefined }])
 })
@@ -139,7 +139,7 @@ describe('an address that was dropped for an exclusion', () => {
   })
 
   test('is free when its reservation lists addresses instead', () => {
-    expect(drop().chooseFor({ ...first, spec: { addresses: [C] } }, second)).toEqual(['', A])
+    expect(drop().chooseFor({ ...first, spec: { mode: 'Static', addresses: [C] } }, second)).toEqual(['', A])
   })
 
   test('is free in a pool of another name, where its reservation cannot choose it again', () => {
