@@ -6,7 +6,7 @@
 import { isUnread } from '../cluster/reading.ts'
 import { nameSome } from '../cluster/speaker-answers.ts'
 import { classifyTrial } from '../connect/classify-trial.ts'
-import { OUTSIDE_SUBNETS, ROUTED_ON_LINK, whyUnusable } from '../connect/find-cause.ts'
+import { findCause, isOutsideSubnets, whyUnusable } from '../connect/find-cause.ts'
 import {
   type Attempt,
   hasWrongReply,
@@ -67,7 +67,7 @@ function buildGroupKey(trial: Trial | Untried, { place, caveat, ports, message }
     whyUnusable(trial, failure),
   ]
   const dnsCodes = new Set(ports.flatMap(({ dnsCode }) => dnsCode ?? []))
-  const subnetCause = [OUTSIDE_SUBNETS, ROUTED_ON_LINK].find((cause) => message.includes(cause))
+  const subnetCause = failure ? findCause(trial, failure).subnetFault : isOutsideSubnets(trial)
   const otherFamilyResult = trial.other?.is
   return [place, caveat, otherFamilyResult, ports.some(isErratic), subnetCause, failureTraits, ...dnsCodes].join()
 }

@@ -12,7 +12,7 @@ import { type Failure, isAccepted, isErratic, isOpen, type Share, type Trial } f
 
 export const PLACES = { Way: 'the network path to the node', Node: 'the node or the pod network', Pod: 'the pod’s port' } as const
 export const OUTSIDE_SUBNETS = 'the IP is in no subnet of the nodes'
-export const ROUTED_ON_LINK = 'only BGP announces the IP, but it is in this machine’s subnet, where clients ask no router'
+const ROUTED_ON_LINK = 'only BGP announces the IP, but it is in this machine’s subnet, where clients ask no router'
 const ADD_LAYER2 = 'create an L2Advertisement that lists its pool, or give the Service an IP of a pool in another subnet'
 const AVOID_IP =
   'take the IP out of its pool, and out of the Service if that requests it. avoidBuggyIPs: true takes .0 and .255 out of a pool'
@@ -22,6 +22,8 @@ export interface Cause {
   readonly place: keyof typeof PLACES
   readonly because: string
   readonly remedy: string
+  /** Set if the IP is in the wrong subnet for the way in which it is announced. */
+  readonly subnetFault?: 'OutsideSubnets' | 'RoutedOnLink'
 }
 
 /** Returns this machine's address in the subnet of `ip`. */
@@ -51,9 +53,9 @@ function locateFault(trial: Trial, failure: Failure): Cause {
   // Even a node needs some route to the IP before its proxy sees the connection.
   const needsRoute = isOutside || result === 'unreachable'
   if (needsRoute && isSilent && isOutsideSubnets(trial))
-    return { place: 'Way', because: OUTSIDE_SUBNETS, remedy: adviseOnPool(trial) }
+    return { place: 'Way', because: OUTSIDE_SUBNETS, remedy: adviseOnPool(trial), subnetFault: 'OutsideSubnets' }
   if (isOutside && isSilent && trial.isRouted && findOwnIpInSubnet(trial.own, trial.address) !== undefined)
-    return { place: 'Way', because: ROUTED_ON_LINK, remedy: ADD_LAYER2 }
+    return { place: 'Way', because: ROUTED_ON_LINK, remedy: ADD_LAYER2, subnetFault: 'RoutedOnLink' }
   if (comparison !== undefined) {
     const { failing, serving, firstAid } = comparison
     const test = adviseOnNode(trial, failure)

@@ -21,7 +21,7 @@ import { askLocalSpeaker, probeMachine } from '../evidence/machine.ts'
 import { decisionPart } from '../reports/decision-part.ts'
 import type { Explanation, Reason } from '../reports/explanation.ts'
 import { listHealthNotes } from '../reports/owners.ts'
-import { describeFault, evaluateService, listAttempts, withConnection } from '../verdict.ts'
+import { describeFault, evaluateService, listAttempts, type Problems, withConnection } from '../verdict.ts'
 import { timeText } from '../words/times.ts'
 import { describeService } from './describe-service.ts'
 import { askCandidates, explainAnnouncers } from './explain-announcers.ts'
@@ -35,6 +35,8 @@ export interface ExplainOptions {
   readonly connect?: boolean
   /** Limits the test to this port, and to this IP if the Service has it. */
   readonly target?: Target | undefined
+  /** Leaves the reason out of the verdict's sentence, for a view that shows each reason apart, with its fix. */
+  readonly omitsReason?: boolean
 }
 
 export async function explainService(
@@ -61,9 +63,9 @@ export async function explainService(
   const findings = chooseFindings(service, allFindings)
   const { layer2, bgp, eligibleNodes } = await explainAnnouncers(service, replies, evidence, { connection, decided: cluster, at })
 
-  const { blocker, problem } = nameFirstProblems(findings)
+  const problems = nameFirstProblems(findings)
   // The IP is free for it, but is not assigned yet.
-  const isOnlyLate = decision.decision === 'Granted' && blocker === undefined && !evidence.allocation.delayed.has(key)
+  const isOnlyLate = decision.decision === 'Granted' && problems.blocker === undefined && !evidence.allocation.delayed.has(key)
   const parts = {
     ...describeService(service, connection, at, evidence.deadNodes),
     claims,
@@ -77,7 +79,7 @@ export async function explainService(
       ...(isOnlyLate ? [whyNotYetAssigned(connection)] : []),
     ],
   }
-  const explanation = { verdict: evaluateService(parts, blocker, problem), ...parts }
+  const explanation = { verdict: evaluateService(parts, problems, options.omitsReason), ...parts }
   return options.connect ? withConnection(explanation, listAttempts(evidence, allFindings)[0]) : explanation
 }
 
@@ -122,14 +124,7 @@ function chooseFindings({ key, ips }: ServiceView, findings: readonly CheckFindi
   )
 }
 
-interface FirstProblems {
-  /** The first problem that can leave a Service without an IP or an owner. The verdict gives it as the reason for that. */
-  readonly blocker: string | undefined
-  /** The first problem of any kind. The verdict mentions it if the Service is announced all the same. */
-  readonly problem: string | undefined
-}
-
-function nameFirstProblems(findings: readonly CheckFinding[]): FirstProblems {
+function nameFirstProblems(findings: readonly CheckFinding[]): Problems {
   const problems = findings.filter(isProblem)
   const blockers = problems.filter(({ kind }) => CHECKS[kind].stopsServices)
   return { blocker: wordFindings(blockers)[0]?.message, problem: wordFindings(problems)[0]?.message }
@@ -146,7 +141,6 @@ function wordFindings(findings: readonly CheckFinding[]): readonly Wording[] {
   )
 }
 
-/** The web page splits a note at ". Fix: " (cli/src/commands/ui/view/details.ts), so change both together. */
 function writeNote({ message, remedy }: Wording): string {
   return remedy === null ? message : `${message}. Fix: ${remedy}`
 }
