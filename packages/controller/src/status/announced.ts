@@ -22,7 +22,7 @@ import {
   type ServiceKey,
   type ServiceView,
   stoppedSpeakers,
-  type WriteCondition,
+  type WriteAnnounced,
 } from '@clarion/core'
 import { type ConditionStep, ConditionWriter, hasCurrentReports, type WriterOptions } from './condition-writer.ts'
 import { type Coverages, createCoverages } from './coverages.ts'
@@ -40,7 +40,7 @@ export interface AnnouncedOptions extends WriterOptions {
   /** Returns the API server's message while it refuses a write for this Service. */
   readonly refusedWrite?: (key: ServiceKey) => string | undefined
   /** Is called with a new reason why no node announces a Service. `alone` is false if its whole pool lacks an advertisement or a peer. */
-  readonly unanswered: (condition: WriteCondition, alone: boolean) => void
+  readonly unanswered: (condition: WriteAnnounced, alone: boolean) => void
 }
 
 export interface AnnouncedConditions {
@@ -205,7 +205,7 @@ class ServiceConditions implements AnnouncedConditions {
   }
 
   /** Logs and records an event when Announced was written as False. It follows that write, so no later leader repeats it. */
-  #reportUnannounced = async (step: WriteCondition, before: ConditionView | undefined): Promise<void> => {
+  #reportUnannounced = async (step: WriteAnnounced, before: ConditionView | undefined): Promise<void> => {
     const { service, uid, reason, message } = step
     if (isUncovered(reason) && before?.reason === reason) return // Only the advertisements in its message have changed.
     this.#options.unanswered(step, !isUncovered(reason) || (this.#coverages.get(service)?.others.length ?? 0) > 0)

@@ -1,5 +1,5 @@
 /** Starts the parts that show users the state of their Services: conditions, events about refused writes, and gauges. */
-import { readUnanswered, type ServiceKey } from '@clarion/core'
+import type { ServiceKey } from '@clarion/core'
 import type { Allocator } from '../allocation/allocator.ts'
 import type { ConfigInForce } from '../configuration/in-force.ts'
 import type { HostContext } from '../context.ts'
@@ -32,8 +32,8 @@ export function startStatus(context: HostContext, { lead, config, allocator, rep
     refusedWrite: (key) => refused.reasons().get(key),
     writeFailed: ({ do: effect }, reason, error) => lasting.warn('write failed', { effect, reason, error }),
     // If the whole pool lacks an advertisement, report.ts logs that once, so the line for each Service is only debug.
-    unanswered({ service, message }, alone) {
-      const { why: reason, message: error, remedy } = readUnanswered(message) ?? { why: 'NoSpeakerAnnounces', message }
+    unanswered({ service, message, cause }, alone) {
+      const { why: reason, message: error, remedy } = cause ?? { why: 'NoSpeakerAnnounces', message }
       log[alone ? 'info' : 'debug']('no node answers', { event: 'notAnnounced', service, reason, error, remedy })
     },
   })

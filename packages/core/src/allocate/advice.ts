@@ -33,6 +33,7 @@ export const withoutNetBoxRemedy = (removal: string): string =>
   `If no other cluster uses the range, go on without NetBox: ${removal}`
 
 const OVERWRITES = ' in the status whenever they are written: '
+const CILIUM_IN_WORDS = 'Cilium’s address management (LB IPAM)'
 
 /** Says how to end the fight with another program, which is named by its field manager, over the status of a Service. */
 export function overwriterRemedy(manager: string): string {
@@ -43,7 +44,7 @@ export function overwriterRemedy(manager: string): string {
 
 /** The message of the event StatusOverwritten. */
 export function overwrittenMessage(manager: string, what: string): string {
-  const who = manager === CILIUM_IPAM.manager ? 'Cilium’s address management (LB IPAM)' : manager
+  const who = manager === CILIUM_IPAM.manager ? CILIUM_IN_WORDS : manager
   return `${who} replaces ${what}${OVERWRITES}${overwriterRemedy(manager)}`
 }
 
@@ -51,5 +52,5 @@ export function overwrittenMessage(manager: string, what: string): string {
 export function readOverwriter(message: string): string | undefined {
   const [who, remedy] = message.split(` replaces the addresses${OVERWRITES}`)
   if (remedy === undefined) return undefined
-  return remedy === CILIUM_IPAM.remedy ? CILIUM_IPAM.manager : who
+  return who === CILIUM_IN_WORDS ? CILIUM_IPAM.manager : who
 }

@@ -5,6 +5,7 @@ import { effectsFor } from './effects.ts'
 import {
   type AssignedCondition,
   assignedStep,
+  isSaidToBeRestored,
   lossWarning,
   messagesFor,
   refusalMessage,
@@ -182,4 +183,18 @@ test('the event of a held Service advises a pool, or an IP if its own is from no
   const adviceFor = (more: { from?: string }) =>
     /metallb\.io\/[\w-]+/.exec(lossWarning(service({ name: 'web', ...more }), refusal, 'lb').message)?.[0]
   expect([adviceFor({ from: 'lan' }), adviceFor({})]).toEqual(['metallb.io/address-pool', 'metallb.io/loadBalancerIPs'])
+})
+
+/** Never change this text: controllers of the next release read it. */
+test.each([
+  ['there are no address pools', undefined],
+  ['there are no address pools (restored from a backup)', []],
+])('the condition of a waiting Service says whether it was restored: %s', (message, formerIps) => {
+  const condition = { status: 'False', reason: 'NoPools', message } as const
+  const waiting = { ...service({ name: 'web' }), ...(formerIps && { formerIps }) }
+  expect(
+    messagesFor(waiting, { decision: 'Refused', refusal: { why: 'NoPools' }, ips: [], pool: undefined, lost: undefined })
+      .condition,
+  ).toEqual(condition)
+  expect(isSaidToBeRestored(condition)).toBe(formerIps !== undefined)
 })

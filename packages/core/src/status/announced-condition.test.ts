@@ -2,17 +2,22 @@ import { describe, expect, test } from '@jest/globals'
 import { ip } from '../../../inet/src/testing/addresses.ts'
 import type { Coverage } from '../announce/coverage.ts'
 import { service } from '../announce/testing/sample-facts.ts'
+import { readUnanswered } from '../announce/unanswered.ts'
 import type { AnnouncingNode, ConditionView, ServiceView } from '../facts.ts'
-import { announcedCondition, conditionStep, isUncovered } from './announced-condition.ts'
+import { type AnnouncedCondition, announcedCondition, conditionStep, isUncovered } from './announced-condition.ts'
 
 const on = (node: string, ...interfaces: string[]): AnnouncingNode => ({ node, interfaces })
 const yes = (from: string): ConditionView => ({ status: 'True', reason: 'Announced', message: `announced from ${from}` })
-const NOBODY: ConditionView = {
+const no = (reason: string, message: string): AnnouncedCondition => ({
   status: 'False',
-  reason: 'NoSpeakerAnnounces',
-  message:
-    'NoSpeakerAnnounces: no speaker has reported on this Service. Check that the speakers run: kubectl get pods -A -l component=speaker.',
-}
+  reason,
+  message,
+  cause: readUnanswered(message),
+})
+const NOBODY = no(
+  'NoSpeakerAnnounces',
+  'NoSpeakerAnnounces: no speaker has reported on this Service. Check that the speakers run: kubectl get pods -A -l component=speaker.',
+)
 const NODE_A = yes('node a on eth0')
 const OTHER_WORDS: ConditionView = { ...NODE_A, message: 'something else' }
 const OTHER_REASON: ConditionView = { ...NODE_A, reason: 'Else' }
@@ -43,7 +48,7 @@ describe('the condition where no node could announce it', () => {
     ['L2, but no speaker', { ...NONE, by: 'L2', advertisements: ['L2Advertisement/x'] }, NOBODY.reason, NOBODY.message],
   ]
   test.each(WORDS)('%s', (_, covered, reason, message) => {
-    expect(announcedCondition({ ips: [ip('192.0.2.1')] }, [], covered, NONE_DOWN)).toEqual({ status: 'False', reason, message })
+    expect(announcedCondition({ ips: [ip('192.0.2.1')] }, [], covered, NONE_DOWN)).toEqual(no(reason, message))
     expect(isUncovered(reason)).toBe(covered.by !== 'L2')
     // A MetalLB speaker may announce addresses that ours would not.
     expect(announcedCondition({ ips: [ip('192.0.2.1')] }, [on('a', 'eth0')], covered, NONE_DOWN)).toEqual(NODE_A)
@@ -87,7 +92,9 @@ describe('a speaker’s reason why no node answers', () => {
     announcedCondition({ ips: [ip('192.0.2.1')] }, reports, undefined, (node) => node === 'down')
 
   test('is given if no node answers', () => {
-    expect(said(why('a', 'NoEndpoints: none.'))).toEqual({ ...NOBODY, message: 'NoEndpoints: none.' })
+    const cause = { why: 'NoEndpoints', message: 'none', remedy: 'start one' }
+    const message = 'NoEndpoints: none. Start one.'
+    expect(said(why('a', message))).toEqual({ ...NOBODY, message, cause })
     expect(said(why('down', 'NoEndpoints: none.'))).toEqual(NOBODY)
   })
   test('does not count where another node answers', () => {

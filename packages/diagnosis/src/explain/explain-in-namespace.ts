@@ -1,7 +1,7 @@
 /** Explains a Service to somebody who may read only its namespace. The controller has written its reasons into the Service's conditions. */
 
 import type { Unread } from '@clarion/cluster'
-import { nodesInCondition, peersInCondition, readUnanswered, type ServiceView } from '@clarion/core'
+import { nodesInCondition, readUnanswered, type ServiceView } from '@clarion/core'
 import { parseIp } from '@clarion/inet'
 import { readApi } from '@clarion/kube'
 import { CommandRefused } from '@clarion/program'
@@ -9,6 +9,7 @@ import { type ClusterConnection, findContextNamespace, whyUnread } from '../clus
 import type { ClusterOptions } from '../cluster/settings.ts'
 import { classifyTrial } from '../connect/classify-trial.ts'
 import { tryServices } from '../connect/try-services.ts'
+import { readSentRoutes } from '../reports/bgp-part.ts'
 import type { AnnouncementPart, DecisionPart, Explanation } from '../reports/explanation.ts'
 import { evaluateService, withConnection } from '../verdict.ts'
 import { describeService, refineRefusal } from './describe-service.ts'
@@ -38,7 +39,6 @@ export async function explainInNamespace(
     throw new CommandRefused(`There is no Service ${name} of type LoadBalancer in the namespace ${searched.join(' or ')}.`)
   const { connection, view } = match
   const at = new Date().toISOString()
-  const sentTo = peersInCondition(view)?.split(', ')
   const limitNote = `you may not read the whole cluster, so this comes from the Service’s conditions. They are out of date if the controller is down`
   const parts = {
     ...describeService(view, connection, at),
@@ -46,7 +46,7 @@ export async function explainInNamespace(
     rests: [],
     decision: readDecision(view),
     announcement: await refineRefusal(readAnnouncement(view, at), view, connection, undefined),
-    bgp: sentTo && { sentTo, no: null, warning: null, advertisements: [], routes: [] },
+    bgp: readSentRoutes(view),
     notes: [limitNote, ...(view.unknownAnnotations ?? []), ...(view.hints ?? [])],
   }
   const explanation = { verdict: evaluateService(parts), ...parts }

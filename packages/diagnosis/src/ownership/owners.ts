@@ -5,9 +5,11 @@ import {
   type AnnouncingNode,
   answers,
   peersInCondition,
+  readLastMove,
   type ServiceView,
   unservedInCondition,
   whyUnannouncedInCondition,
+  writeFirstFew,
 } from '@clarion/core'
 import type { Ip } from '@clarion/inet'
 import type { ClusterConnection } from '../cluster/connection.ts'
@@ -66,7 +68,7 @@ function ownersOf(address: Ip, service: ServiceView, sources: OwnerSources, fact
     .filter((status) => answers(status) && !sources.isOverruled(status, address))
     .filter((status) => fitsReports(status, reports) && !isLeftBehind(status, statuses, facts))
     .map(({ node, interfaces = [], lastMove, standsInFor = null }): OwnerReport => {
-      const [because = null, member = null] = lastMove?.split(' ') ?? []
+      const { because = null, member = null } = readLastMove(lastMove) ?? {}
       return { address, service: key, node, interfaces, since: null, because, member, standsInFor, from: 'status' }
     })
   const owners = [...fromSpeakers, ...fromStatuses]
@@ -98,7 +100,7 @@ function reportUnowned(address: string, service: ServiceView, facts: ClusterFact
   const peers = peersInCondition(service)
   // A status with `unanswered` shows that layer 2 should announce the IP too, and fails.
   const isOnlyRouted = peers !== undefined && !statusesOf(service.key, facts).some(({ unanswered }) => unanswered !== undefined)
-  if (isOnlyRouted) return { ...unowned, because: `sent by BGP to ${peers}`, from: 'bgp' }
+  if (isOnlyRouted) return { ...unowned, because: `sent by BGP to ${writeFirstFew(peers, ', ')}`, from: 'bgp' }
   return { ...unowned, because: whyUnannouncedInCondition(service), from: 'nobody' }
 }
 

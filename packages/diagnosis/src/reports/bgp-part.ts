@@ -88,12 +88,18 @@ function findStrayTraffic({ key, ips }: ServiceView, facts: AnnounceFacts): BgpP
 
 /** Reads the controller's verdict from the Service's condition. Many accounts may not list BGPPeers, which can have passwords. */
 function readCondition(service: ServiceView): BgpPart | undefined {
-  const sentTo = peersInCondition(service)?.split(', ') ?? []
-  const refusal = whyUnsentInCondition(service) ?? null
-  return sentTo.length === 0 && refusal === null
-    ? undefined
-    : { sentTo, no: refusal, warning: null, advertisements: [], routes: [] }
+  const refusal = whyUnsentInCondition(service)
+  return refusal === undefined ? readSentRoutes(service) : { sentTo: [], no: refusal, ...NO_DETAILS }
 }
+
+/** Returns the peers that the Service's condition names as getting its routes, if any. */
+export function readSentRoutes(service: ServiceView): BgpPart | undefined {
+  const peers = peersInCondition(service)
+  if (peers === undefined) return undefined
+  return { sentTo: peers.names, ...(peers.omitted > 0 && { unnamedPeers: peers.omitted }), no: null, ...NO_DETAILS }
+}
+
+const NO_DETAILS = { warning: null, advertisements: [], routes: [] } as const
 
 const noRoutes = ({ name }: NodeView, why: string): readonly RoutePart[] => [
   { node: name, peer: null, prefixes: [], standing: why, remedy: bgpWords(why).remedy },

@@ -105,6 +105,8 @@ export interface OwnerPart {
 export interface BgpPart {
   /** The peers that get its routes from any node. A router may still filter them. */
   readonly sentTo: readonly string[]
+  /** How many further peers get them. It is set only if `sentTo` comes from the Service's condition, which shortens a long list. */
+  readonly unnamedPeers?: number
   readonly no: Reason | null
   readonly warning: Reason | null
   readonly advertisements: readonly string[]

@@ -1,6 +1,7 @@
 /** Renders the output of `clarion explain`: the verdict, the allocation, then the announcement. */
 
 import { isIPv6 } from 'node:net'
+import { writeFirstFew } from '@clarion/core'
 import {
   type AnnouncementPart,
   type Attempt,
@@ -130,7 +131,7 @@ function renderAnnouncement(part: AnnouncementPart, paint: Paint): string {
   return [...lines, ...notes.map((note) => `  ${note}\n`)].join('')
 }
 
-function renderBgp({ sentTo, no: refusal, warning, advertisements, routes }: BgpPart, paint: Paint): string {
+function renderBgp({ sentTo, unnamedPeers = 0, no: refusal, warning, advertisements, routes }: BgpPart, paint: Paint): string {
   // Once two nodes send the route, rows without a peer show no fix, because further nodes are often left out on purpose.
   const isRedundant = new Set(routes.flatMap(({ node, standing }) => (standing === 'Sent' ? node : []))).size > 1
   const rows = routes.map(({ node, peer, gateways, prefixes, standing, remedy }) => [
@@ -140,8 +141,9 @@ function renderBgp({ sentTo, no: refusal, warning, advertisements, routes }: Bgp
     standing,
     isRedundant && peer === null ? '-' : remedy || '-',
   ])
+  const peers = writeFirstFew({ names: sentTo, omitted: unnamedPeers }, ', ')
   return [
-    refusal === null ? `  ${paint.good(`sent to ${sentTo.join(', ')}`)}\n` : renderReason(refusal, paint),
+    refusal === null ? `  ${paint.good(`sent to ${peers}`)}\n` : renderReason(refusal, paint),
     warning === null ? '' : renderReason(warning, paint),
     advertisements.length === 0 ? '' : `  under ${advertisements.join(', ')}\n`,
     rows.length === 0 ? '' : table(['NODE', 'PEER', 'ROUTES', 'STATE', 'FIX'], rows, '  '),
