@@ -2,11 +2,11 @@ import { describe, expect, test } from '@jest/globals'
 import type { Decision, Refusal } from '../addresses/decision.ts'
 import type { ClaimView } from '../facts.ts'
 import { effectsFor } from './effects.ts'
+import { lossWarning } from './hold-messages.ts'
 import {
   type AssignedCondition,
   assignedStep,
   isSaidToBeRestored,
-  lossWarning,
   messagesFor,
   refusalMessage,
   refusalMessageFor,

@@ -1,0 +1,57 @@
+/** The warnings about losses that are held or delayed (evaluate-losses.ts): the event on each Service, and the controller's own status. */
+import type { KeptFromLoss } from '../addresses/decision.ts'
+import type { ServiceView } from '../facts.ts'
+import { CONFIRM_RELEASE, confirmCommand, KEEP_HELD_IPS, UNDO_UNMET_REQUEST } from './advice.ts'
+import type { ReleaseHold } from './evaluate-losses.ts'
+import { describeKept, refusalMessageFor, type ServiceEvent, warning } from './messages.ts'
+
+/** The Warning event on a Service whose loss is held or delayed. `namespace` is Clarion's own. */
+export function lossWarning(service: ServiceView, kept: KeptFromLoss, namespace: string): ServiceEvent {
+  if (kept.why === 'PoolJustGone')
+    return warning(
+      kept.why,
+      `The Service keeps its IP for now: ${describeKept(service, kept)}. To prevent that, ${KEEP_HELD_IPS.OutsidePools}.`,
+    )
+  const { cause, because, token, unmet } = kept
+  const sentences = [
+    `The Service would lose its IP, because ${because}. It keeps the IP for now.`,
+    ...(unmet === undefined ? [] : [`Its request is refused (${refusalMessageFor(service, unmet)}): ${UNDO_UNMET_REQUEST}.`]),
+    `Fix: ${KEEP_HELD_IPS[cause]}.`,
+  ]
+  // Without a pool there is nowhere to move, so a confirmation would leave the Service without an IP.
+  if (cause === 'OutsidePools') {
+    if (unmet === undefined) sentences.push(adviseMove(service))
+    sentences.push(
+      `If the change is intended, an administrator confirms it for all Services: ${confirmCommand(namespace, token)}`,
+    )
+  }
+  return warning(kept.why, sentences.join(' '))
+}
+
+/** Says how the owner of a held Service can move it. A request that contradicts the new one, or that is refused, must not stay. */
+function adviseMove({ allocatedFromPool, request }: ServiceView): string {
+  // An IP from no known pool counts as being from the requested one (meets-request.ts), so a new pool request would not move it.
+  const needsIp = allocatedFromPool === undefined || request.ips.length > 0
+  const how = needsIp
+    ? 'set the annotation metallb.io/loadBalancerIPs to one free IP for each of its IP families, from one pool that it may use. ' +
+      'Remove its other requests: spec.loadBalancerIP, a pool or a reservation'
+    : 'request another pool with the annotation metallb.io/address-pool, and remove its request for a reservation, if any'
+  return `To move it instead, ${how}. If it does not move, undo your edit.`
+}
+
+/**
+ * Explains a release hold to the operator, and how to end it. Set `isLasting` for a text that stays on display. It omits the total number
+ * of Services, which is counted only when the losses are evaluated, and so would go stale. `isTokenKnown` is false for a predicted hold
+ * whose token may turn out differently.
+ */
+export function releaseHoldMessage(
+  { why, token, because, lost, assigned }: ReleaseHold,
+  { isLasting = false, isTokenKnown = true } = {},
+): string {
+  const release = `${lost.size} of ${isLasting ? 'the' : assigned} Services would lose their addresses, because ${because}`
+  const keep = `${release}. They keep them for now. Fix: ${KEEP_HELD_IPS[why]}`
+  // Before the first pool, a confirmation could only take away the addresses that the former load balancer serves.
+  if (why === 'NoPoolYet') return keep
+  if (!isTokenKnown) return `${keep}. To release them instead, confirm with the token that the controller then reports`
+  return `${keep}. To release them instead, annotate the namespace of the pools with ${CONFIRM_RELEASE}: ${token}`
+}
