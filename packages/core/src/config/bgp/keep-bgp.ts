@@ -4,6 +4,9 @@
  * others of its kind would follow. If none is left, they all stay for ten seconds (DELIBERATE_MS). If the kind is gone by then, they stay
  * until there are new ones.
  *
+ * A kind also stays if it is emptied together with a pool, as by `helm rollback`. The controller holds the IPs of that pool's Services, which
+ * is of no use without their routes. It stays until no IP is without its pool, and then counts as just deleted.
+ *
  * keep-config.ts calls this, and ends the keeping when no address depends on the objects. All times are monotonic milliseconds.
  */
 import { DELIBERATE_MS, FOLLOW_MS, type Signs } from '../deletion.ts'
@@ -22,6 +25,15 @@ export interface KeptBgp {
    * gets no delay.
    */
   readonly deletions: OpenDeletions | undefined
+  /** The kinds that were emptied together with a pool, and whose last objects stay in force for its Services. */
+  readonly held: readonly BgpKind[]
+}
+
+export interface BgpSigns extends Signs {
+  /** When a pool was last deleted. */
+  readonly poolDeletedAt: number | undefined
+  /** Whether Services that have lost their pool need the objects of this kind. */
+  readonly isNeededByHeld: (kind: BgpKind) => boolean
 }
 
 /**
@@ -31,14 +43,15 @@ export interface KeptBgp {
 export function keepBgp(
   before: KeptBgp,
   read: BgpObjects | undefined,
-  { gone, stale, now }: Signs,
+  { gone, stale, now, poolDeletedAt = -Infinity, isNeededByHeld }: BgpSigns,
 ): KeptBgp & { readonly dueAt: readonly number[] } {
   if (read === undefined) return { ...before, dueAt: [] }
   const kept: BgpKind[] = []
+  const held: BgpKind[] = []
   const deletions = new Map<BgpKind, number>()
   const dueAt: number[] = []
 
-  // Returns the objects in force of one kind, and adds to the three collections above.
+  // Returns the objects in force of one kind, and adds to the four collections above.
   const keepKind = <T extends ConfigObject<unknown>>(
     kind: BgpKind,
     present: readonly T[],
@@ -54,8 +67,14 @@ export function keepBgp(
       kept.push(kind)
       return old
     }
+    const since = before.deletions?.get(kind) ?? now
+    // An earlier process cannot tell when the objects went. It would have dropped them if they had been deleted alone.
+    const wentWithPool = before.held.includes(kind) || before.deletions === undefined || poolDeletedAt > since - DELIBERATE_MS
+    if (isEmpty && wentWithPool && isNeededByHeld(kind)) {
+      held.push(kind)
+      return old
+    }
     if (before.deletions === undefined) return present
-    const since = before.deletions.get(kind) ?? now
     const until = since + (isEmpty ? DELIBERATE_MS : FOLLOW_MS)
     // While the watch of an emptied kind is interrupted, its objects may be back without our knowledge.
     const isUncertain = isEmpty && stale.has(kind)
@@ -71,5 +90,5 @@ export function keepBgp(
     bfdProfiles: keepKind('BFDProfile', read.bfdProfiles, before.objects?.bfdProfiles),
     communities: keepKind('Community', read.communities, before.objects?.communities),
   }
-  return { objects: kept.length + deletions.size === 0 ? read : objects, kept, deletions, dueAt }
+  return { objects: kept.length + held.length + deletions.size === 0 ? read : objects, kept, held, deletions, dueAt }
 }
