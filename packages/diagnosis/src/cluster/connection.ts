@@ -100,8 +100,8 @@ async function unknownNamesIn(path: string): Promise<readonly string[]> {
 }
 
 /** Reads manifests from files and folders. The path `-` means standard input. */
-export async function readFiles(paths: readonly string[]): Promise<Sources> {
-  return readSources(paths).catch((error: NodeJS.ErrnoException) => {
+export async function readFiles(paths: readonly string[], maxBytes?: number): Promise<Sources> {
+  return readSources(paths, maxBytes).catch((error: NodeJS.ErrnoException) => {
     throw new CommandRefused(`${error.path ?? paths.join(', ')} cannot be read: ${error.message}.`)
   })
 }

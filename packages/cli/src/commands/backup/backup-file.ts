@@ -5,12 +5,29 @@
 import { randomUUID } from 'node:crypto'
 import { lstat, rename, rm, writeFile } from 'node:fs/promises'
 import { readFiles } from '@clarion/diagnosis'
-import { objectsOf } from '@clarion/folder'
-import { at, type Plain, textAt } from '@clarion/kinds'
+import { type FoundObjects, objectsOf } from '@clarion/folder'
+import { at, type Plain, parseYaml, textAt } from '@clarion/kinds'
 import { CommandRefused } from '@clarion/program'
 import { messageOf } from '@clarion/program/error-of'
 
 const OWNER_ONLY_MODE = 0o600
+/** The parser takes 100,000 objects, and an AddressClaim has about 600 bytes. */
+const MAX_BACKUP_MIB = 128
+const MAX_BACKUP_BYTES = MAX_BACKUP_MIB * 2 ** 20
+
+/** Reads the objects of a backup, which may be larger than a manifest. */
+export async function readBackupObjects(path: string): Promise<FoundObjects> {
+  return objectsOf(await readFiles([path], MAX_BACKUP_BYTES))
+}
+
+/** Refuses a backup for standard output that a restore could not read. */
+export function checkPrintedBackup(text: string, objectCount: number): void {
+  const refuse = (why: string | undefined) =>
+    new CommandRefused(`No backup was printed, because a restore could not read it: ${why}.`)
+  if (Buffer.byteLength(text) > MAX_BACKUP_BYTES) throw refuse(`larger than ${MAX_BACKUP_MIB} MiB`)
+  const { objects, unread } = objectsOf({ files: new Map([['-', parseYaml(text)]]), unread: [] })
+  if (objects.length !== objectCount) throw refuse(unread[0]?.message)
+}
 
 /**
  * Replaces the file only after the new backup is on disk, and all its objects have been read back. Returns the new name of the former file,
@@ -22,7 +39,7 @@ export async function writeBackupFile(file: string, text: string, objectCount: n
     const former = await lstat(file).catch(() => undefined)
     if (former?.isFile() === false) throw new Error('it is no regular file')
     await writeFile(tempFile, text, { mode: OWNER_ONLY_MODE, flag: 'wx', flush: true })
-    const { objects, unread } = objectsOf(await readFiles([tempFile]))
+    const { objects, unread } = await readBackupObjects(tempFile)
     if (objects.length !== objectCount) throw new Error(`a restore could not read it: ${unread[0]?.message}`)
 
     const keepsFormer = former !== undefined && former.size > 0 && !(await isContinuedBy(file, objects))
@@ -41,7 +58,7 @@ export async function writeBackupFile(file: string, text: string, objectCount: n
  * because its Services have other uids. Single Services come and go every day, and keeping a file for each would fill the disk.
  */
 async function isContinuedBy(formerFile: string, objects: readonly Plain[]): Promise<boolean> {
-  const former = objectsOf(await readFiles([formerFile]))
+  const former = await readBackupObjects(formerFile)
   const [ranges, services] = [new Set(listRanges(objects)), new Set(listServiceUids(objects))]
   const [rangesBefore, servicesBefore] = [listRanges(former.objects), listServiceUids(former.objects)]
   const isBackup = former.unread.length === 0 && rangesBefore.length > 0
