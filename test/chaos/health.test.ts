@@ -72,6 +72,31 @@ describe('a sick owner', () => {
   })
 })
 
+describe('a cordoned owner', () => {
+  async function drainOwner(...setting: readonly string[]) {
+    const { play, nodes } = await settleOwners(2, setting)
+    const [first = '', second = ''] = nodes
+    expect(await play(5_000, `cordon ${first}`)).toEqual([])
+    return { play, first, second }
+  }
+
+  test('gives its IP up as soon as its proxy stops, and does not take it back', async () => {
+    const { play, first, second } = await drainOwner()
+    expect(await play(10_000, `proxy-down ${first}`)).toEqual([second])
+    expect(await play(100_000, `end proxy-down ${first}`, `end cordon ${first}`)).not.toContain(first)
+  })
+
+  test.each([
+    ['the other proxy is down too', [], 'proxy-down'],
+    ['the other node is cordoned too', [], 'cordon'],
+    ['health moves no IP', ['stay-when-unhealthy'], undefined],
+  ])('keeps its IP if %s', async (_, setting, fault) => {
+    const { play, first, second } = await drainOwner(...setting)
+    if (fault !== undefined) await play(15_000, `${fault} ${second}`)
+    expect(await play(20_000, `proxy-down ${first}`)).toEqual([])
+  })
+})
+
 describe('a sick node', () => {
   test('takes the IP from an isolated owner', async () => {
     const { play, first, second, third } = await begin(3, 'two-networks')
