@@ -16,6 +16,8 @@ const THREE = [...TWO, ...nodes(THIRD)]
 const FIVE = [...THREE, ...nodes(FOURTH, FIFTH)]
 const each = (names: readonly string[], fault: string, ...rest: readonly string[]) =>
   names.map((name) => [fault, name, ...rest].join(' '))
+/** A node that starts within this time of the first one takes its share of the addresses. */
+const COLD_START_MS = 120_000
 const end = (facts: readonly string[]) => facts.map((line) => `end ${line}`)
 
 /** Returns a function that makes changes, lets time pass, and returns the nodes to which the client was sent on meanwhile. */
@@ -262,7 +264,10 @@ describe('with default settings an address stays on its node', () => {
     ['when a Local Service gets a pod on a better node', ['local s1 all', `local s1 ${SECOND}`], []],
   ])('%s', async (_, before, during) => {
     const play = await begin(...THREE, ...before)
-    expect([await play(100_000, ...during), await play(100_000, ...end([...before.slice(-1), ...during]))]).toEqual([[], []])
+    expect([await play(COLD_START_MS, ...during), await play(100_000, ...end([...before.slice(-1), ...during]))]).toEqual([
+      [],
+      [],
+    ])
   })
 
   test.each([
@@ -302,6 +307,7 @@ describe('with default settings an address stays on its node', () => {
 
   test('but returns to a preferred node after 90 s', async () => {
     const play = await begin(...THREE, `prefer ${THIRD}`, `stop ${THIRD}`)
+    await play(COLD_START_MS)
     expect([await play(88_000, `end stop ${THIRD}`), await play(7_000)]).toEqual([[], [THIRD]])
   })
 

@@ -51,6 +51,7 @@ describe('the judge of calm finds', () => {
       'node n1',
       'node n2',
       'gateway ipv4',
+      'no-return', // n2 starts late, and has no right to the address.
       'stop n2',
       'service s1 ipv4',
       'after 5s',

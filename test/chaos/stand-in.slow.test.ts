@@ -64,6 +64,7 @@ test.each(['chatter', 'two-networks', 'overlay', 'tunnel', `power-off ${THIRD}`,
 
 test('the new speaker takes its address back whatever its rank, and no better candidate takes it meanwhile', async () => {
   const lan = await begin(...THREE, 'return-by-hash', `stop ${FIRST}`, `stop ${SECOND}`)
+  await lan.play(125_000) // The cold start ends.
   await lan.play(5_000, `end stop ${SECOND}`)
   await lan.play(60_000, `end stop ${FIRST}`, `cordon ${FIRST}`)
   await lan.play(1_000, `replace ${THIRD}`)

@@ -17,7 +17,7 @@ const PATIENCE = { within: 30_000 }
 async function beginStandIn(t: TestContext, prepare = (_absent: Host) => {}) {
   const lifetime = openLifetime()
   t.after(() => lifetime.end())
-  const flags = ['--failover-profile=steady']
+  const flags = ['--failover-profile=steady', '--failover-return-after=never'] // n2 starts late, and must not take the address.
   const cluster = await openLanCluster({ prefix: 'clarion-stand', nodes: 2, twoNetworks: true, off: 1, lifetime, flags })
   const { lan, address, faults } = cluster
   const [absent, standIn] = [lan.node('n1'), lan.node('n2')]

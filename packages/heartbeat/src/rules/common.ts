@@ -1,6 +1,7 @@
 /** The types that the rules of all links share. A link is one interface of this node, and link-rules.ts decides separately for each. */
 import type { Ip } from '@clarion/inet'
 import type { Heartbeat, NodeId } from '../wire/heartbeat.ts'
+import type { ColdStart } from './cold-start.ts'
 import type { AddressCandidates, ElectionOptions, Speaker } from './contest.ts'
 import type { HeartbeatEffect } from './effects.ts'
 import type { Failbacks } from './failbacks.ts'
@@ -73,6 +74,7 @@ export interface Common {
    */
   readonly needsProbes: (purpose: 'verdict' | 'isolation') => boolean
   readonly failbacks: Failbacks
+  readonly coldStart: ColdStart
   readonly standIns: StandIns
   /** Tells the speaker, by a `review` effect, that the owners of the address may have changed. */
   readonly reportOwners: (address: Ip) => void

@@ -1,9 +1,11 @@
 /** Which addresses move when nothing has failed. Link 1 of each node leads to the pool's LAN, and every other link to a LAN of its own. */
 import type { Ip, Mac } from '@clarion/inet'
 import { describe, expect, test } from '@jest/globals'
+import { COLD_START_MS } from './cold-start.ts'
 import type { AddressCandidates } from './contest.ts'
 import type { HeartbeatEffect } from './effects.ts'
 import { Failover, type FailoverOptions } from './failover.ts'
+import type { Check } from './health-checks.ts'
 
 const [FOUR, SIX] = ['192.0.2.40', '2001:db8::40'] as [Ip, Ip]
 const [POOL_LAN, OTHER_LAN] = [1, 2]
@@ -80,7 +82,7 @@ function afterJoin(entry: Partial<AddressCandidates>, options: Partial<FailoverO
   cluster.announce(FOUR, entry)
   cluster.start('b')
   cluster.start('c')
-  cluster.pass(10_000)
+  cluster.pass(COLD_START_MS + 1_000)
   cluster.start('a')
   return cluster
 }
@@ -96,6 +98,67 @@ test.each<[string, Partial<AddressCandidates>, Partial<FailoverOptions>, string]
   expect(cluster.pass(89_000)).toEqual([])
   cluster.pass(11_000)
   expect(cluster.ownersOf(FOUR)).toEqual([owner])
+})
+
+test.each<[readonly Check[], string]>([
+  [[], 'b'],
+  [['ProxyUnhealthy'], 'a'],
+  [['ClusterViewStale'], 'a'],
+])('the proxy of a cordoned owner stops, and the other node fails the checks %j', (failed, owner) => {
+  const cluster = new Cluster([POOL_LAN], { staysOnCordon: true })
+  cluster.announce(FOUR)
+  const [a, b] = [cluster.start('a'), cluster.start('b')]
+  cluster.pass(2_000)
+  cluster.announce(FOUR, { wanted: ['b'] })
+  b.setCheckResults({ failed, lacksRules: false }, cluster.now)
+  a.setCheckResults({ failed: ['ProxyUnhealthy'], lacksRules: false }, cluster.now)
+  cluster.pass(5_000)
+  expect(cluster.ownersOf(FOUR)).toEqual([owner])
+})
+
+describe('while the whole cluster starts', () => {
+  function startLate(afterMs: number, before: (cluster: Cluster, owner: Failover) => void = () => {}): Cluster {
+    const cluster = new Cluster([POOL_LAN])
+    cluster.announce(FOUR)
+    cluster.announce(SIX)
+    const owner = cluster.start('b')
+    cluster.start('c')
+    cluster.pass(afterMs)
+    before(cluster, owner)
+    cluster.pass(2_000)
+    cluster.start('a')
+    return cluster
+  }
+
+  test.each([5_000, 110_000])('a node that starts after %i ms takes both families 3 s later', (afterMs) => {
+    const cluster = startLate(afterMs)
+    expect(cluster.pass(2_900)).toEqual([])
+    expect(cluster.pass(3_000).toSorted()).toEqual([`a ${FOUR} 1`, `a ${SIX} 1`])
+    expect(cluster.pass(LONGER_THAN_THE_DELAY_MS)).toEqual([])
+  })
+
+  test.each<[string, (cluster: Cluster, owner: Failover) => void]>([
+    ['a speaker has restarted', (cluster) => cluster.start('c', { heartbeat: { cluster: '', boot: 'new', intervalMs: 100 } })],
+    ['a speaker was lost', (cluster) => cluster.setCarrier('c', POOL_LAN, false)],
+    [
+      'a speaker without heartbeats has served',
+      (cluster, owner) => {
+        owner.setMembers({ isAlive: () => true, sendsHeartbeats: (node) => node !== 'a' }, cluster.now)
+        cluster.pass(100)
+        owner.setMembers({ isAlive: () => true, sendsHeartbeats: () => true }, cluster.now)
+      },
+    ],
+  ])('nothing spreads once %s', (_, before) => {
+    expect(startLate(5_000, before).pass(10_000)).toEqual([])
+  })
+
+  test('a node that has had a penalty takes nothing', () => {
+    const cluster = startLate(5_000)
+    cluster.pass(1_000)
+    cluster.announce(FOUR, { wanted: ['b', 'c'] })
+    cluster.announce(FOUR)
+    expect(cluster.pass(10_000)).toEqual([`a ${SIX} 1`])
+  })
 })
 
 test('a family that is added goes to the owner of the first one, and stays there', () => {
@@ -168,7 +231,7 @@ describe('beside 60 VLANs without a pool', () => {
     cluster.announce(FOUR)
     const owner = cluster.start('b', ALL_ALIKE)
     cluster.start('c', ALL_ALIKE)
-    cluster.pass(10_000)
+    cluster.pass(COLD_START_MS + 1_000)
     expect(owner.slowLinks()).toContainEqual(expect.objectContaining({ link: POOL_LAN }))
     cluster.start('a', ONE_POOL)
     expect(cluster.pass(10_000)).toEqual([])

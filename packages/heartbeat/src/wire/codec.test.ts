@@ -138,6 +138,11 @@ test.each([0, 5])('a sick speaker sets bit 6 of the flags, and part 7 has the ch
   expect([bytes[2], [...bytes.slice(-20, -16)], codec(one).decode(bytes)]).toEqual([0x51, [7, 0, 1, passes], value])
 })
 
+test('a speaker of a starting cluster sets bit 7 of the flags', () => {
+  const bytes = codec(one).encode({ ...addressed.value, starting: true })
+  expect([bytes[2], codec(one).decode(bytes)]).toEqual([0x91, { ...addressed.value, starting: true }])
+})
+
 test('a speaker that gossips sets bit 5 of the flags', () => {
   const bytes = codec(one).encode({ ...addressed.value, gossips: true })
   expect([bytes[2], codec(one).decode(bytes)]).toEqual([0x31, { ...addressed.value, gossips: true }])
