@@ -2826,7 +2826,6 @@ spec:
         - topologyKey: kubernetes.io/hostname
           maxSkew: 1
           whenUnsatisfiable: DoNotSchedule
-          minDomains: 2
           nodeTaintsPolicy: Honor
           labelSelector:
             matchLabels:
@@ -2994,6 +2993,10 @@ rules:
   - apiGroups: ['']
     resources: [pods/status]
     verbs: [patch]
+  # An update would delete a marked pod of these, so the controller looks for updates before it marks.
+  - apiGroups: [apps]
+    resources: [daemonsets, statefulsets]
+    verbs: [list]
   # This subresource does not exist. The admission policy recognizes the holders of this role by it.
   - apiGroups: ['']
     resources: [pods/clarion-mark]

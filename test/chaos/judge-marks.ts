@@ -114,6 +114,7 @@ export class MarkJudge {
       port: {
         facts: () => ({ ...this.#readFacts(), isStale: !usesApi(this.#world.facts, node) }),
         open: (onChange) => this.#listeners.push(onChange),
+        listWorkloads: async () => ({ workloads: [] }),
         mark: async (pod) => {
           this.#judgeMark(node, pod)
           return DONE

@@ -93,6 +93,7 @@ function startMarker({ api, facts: { services }, nodes, clock }: Simulation, met
     port: {
       facts,
       open,
+      listWorkloads: async () => ({ workloads: [] }),
       async mark({ uid }) {
         if (++writes === 1) return refuse('Unavailable', 'the API server is busy')
         marked.add(uid)

@@ -1,4 +1,4 @@
-# One controller must survive the death of any node.
+# One controller must survive the death of any node. With only one node that can run them, both start there.
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -12,7 +12,6 @@ spec:
         - topologyKey: kubernetes.io/hostname
           maxSkew: 1
           whenUnsatisfiable: DoNotSchedule
-          minDomains: 2
           nodeTaintsPolicy: Honor
           labelSelector:
             matchLabels: {app: metallb, component: controller}

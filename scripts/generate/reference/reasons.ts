@@ -2,6 +2,7 @@
 import type { ChangeWord } from '../../../packages/cli/src/commands/plan/report.ts'
 import type { Refusal } from '../../../packages/core/src/addresses/decision.ts'
 import { OF_NODE, OF_SERVICE } from '../../../packages/core/src/announce/unanswered.ts'
+import type { SPARED_POD_REASONS } from '../../../packages/core/src/mark/choose-pods.ts'
 import type { LOST_NODE_VERDICTS } from '../../../packages/core/src/mark/lost-nodes.ts'
 import { WORDS as OF_BGP } from '../../../packages/core/src/route/words.ts'
 import type { Because } from '../../../packages/speaker/src/protocol.ts'
@@ -95,7 +96,7 @@ const MOVES: Readonly<Record<Because, string>> = {
   AddressClaimed: 'Another machine announced the IP while a speaker stood in.',
 }
 
-type Spared = Exclude<(typeof LOST_NODE_VERDICTS)[number], 'Dead'> | 'LastEndpoint' | 'NamespaceNotListed' | 'WriteFailed'
+type Spared = Exclude<(typeof LOST_NODE_VERDICTS)[number], 'Dead'> | (typeof SPARED_POD_REASONS)[number] | 'WriteFailed'
 
 const SPARED: Readonly<Record<Spared, string>> = {
   TooFewReports:
@@ -105,11 +106,14 @@ const SPARED: Readonly<Record<Spared, string>> = {
     'The controller cannot reach two of the reporting speakers. It is cut off, or a firewall blocks port 7946.',
   UnreachableBefore:
     'The node did not answer the controller before it was reported either. A firewall probably blocks port 7946, or the controller was cut off just before.',
-  TooManyLost: 'More than a third of the nodes are reported as lost, including those that died long ago.',
+  TooManyLost:
+    'More than a third of the nodes are reported as lost. Nodes that Kubernetes already shows as NotReady do not count.',
   MarkUndone: 'The kubelet made a marked pod ready again. The node is spared for at least ten minutes.',
   FactsStale: 'One of the controller’s watches is broken.',
   LastEndpoint: 'Some Service would lose its last ready endpoint. This spares the primary of a database.',
   NamespaceNotListed: 'The pod is outside `markPodsOfLostNodes.namespaces`.',
+  WorkloadUpdating: 'The pod’s DaemonSet or StatefulSet is in a rolling update, in which Kubernetes could delete a marked pod.',
+  WorkloadsUnread: 'The controller could not list the DaemonSets and StatefulSets of the pod’s namespace. It tries again.',
   WriteFailed: 'The API server did not accept the change. The controller tries again.',
 }
 

@@ -1,6 +1,7 @@
 import { DONE, refuse } from '@clarion/cluster'
 import type { MarkingFacts, ProbeAnswer } from '@clarion/core'
 import type { Ip } from '@clarion/inet'
+import type { WorkloadList } from '@clarion/kube/marking'
 import { expect, test } from '@jest/globals'
 import fc from 'fast-check'
 import { virtualClock } from 'memberlist-ts'
@@ -19,11 +20,15 @@ const DEATH = {
   leaving: [] as readonly string[],
   speakers: NODES,
   notReady: false,
+  /** Other nodes that Kubernetes has given up. */
+  inRepair: [] as readonly string[],
+  workloads: { workloads: [] } as WorkloadList,
+  readMs: 0,
   isStale: false,
   outcome: DONE,
 }
 
-function factsOf({ reports, unready, leaving, speakers, notReady, isStale }: typeof DEATH): MarkingFacts {
+function factsOf({ reports, unready, leaving, speakers, notReady, inRepair, isStale }: typeof DEATH): MarkingFacts {
   const backends = NODES.map((node) => ({
     node,
     pod: { namespace: 'shop', name: node, uid: node },
@@ -34,7 +39,7 @@ function factsOf({ reports, unready, leaving, speakers, notReady, isStale }: typ
     speakers: new Map(
       speakers.map((node) => [node, { node, ip: node as Ip, state: leaving.includes(node) ? 'terminating' : 'ready' }]),
     ),
-    nodes: new Map([['n3', { notReady }]]),
+    nodes: new Map([['n3', { notReady }], ...inRepair.map((node) => [node, { notReady: true }] as const)]),
     services: new Map([['shop/web', WEB]]),
     slices: new Map([['web', { service: 'shop/web', ports: ['IPv4/'], backends }]]),
     isStale,
@@ -44,7 +49,7 @@ function factsOf({ reports, unready, leaving, speakers, notReady, isStale }: typ
 /** It begins with a calm moment, in which the nodes give these answers. */
 async function begin(namespaces: readonly string[] = [], answers: typeof DEATH.answers = {}) {
   const clock = virtualClock()
-  const seen = { writes: [] as string[], reasons: [] as unknown[], probes: 0, blocked: [] as readonly string[] }
+  const seen = { writes: [] as string[], reasons: [] as unknown[], probes: 0, reads: 0, blocked: [] as readonly string[] }
   let world = DEATH
   let notify = () => {}
   const note = (_: string, fields: Readonly<Record<string, unknown>> = {}) =>
@@ -65,6 +70,11 @@ async function begin(namespaces: readonly string[] = [], answers: typeof DEATH.a
       facts: () => factsOf(world),
       open(onChange) {
         notify = onChange
+      },
+      async listWorkloads() {
+        seen.reads++
+        if (world.readMs > 0) await new Promise<void>((resolve) => clock.after(world.readMs, resolve))
+        return world.workloads
       },
       async mark({ name }) {
         seen.writes.push(name)
@@ -108,6 +118,8 @@ test.each<[string, Partial<typeof DEATH>]>([
   ['ReportersUnreachable', { answers: { n3: 'silent', n2: 'refused' } }],
   ['TooFewReports', { reports: { n1: ['n3'] } }],
   ['FactsStale', { isStale: true }],
+  ['WorkloadsUnread', { workloads: { failure: 'forbidden' } }],
+  ['WorkloadUpdating', { workloads: { workloads: [{ kind: 'StatefulSet', name: 'n3', isUpdating: true }] } }],
   ['LastEndpoint', { unready: ['n1', 'n2', 'n4', 'n5', 'n6'] }],
 ])('%s is logged once, and spares the pod while it lasts: %j', async (reason, change) => {
   const { play, seen } = await begin()
@@ -131,6 +143,30 @@ test.each([
 ])('only other speakers that leave with notice do not count among too many: %s', async (node, marks) => {
   const { play } = await begin()
   expect(await play(1_100, { reports: THREE_REPORTED, leaving: [node] })).toEqual(marks)
+})
+
+test.each([
+  [5, ['n5'], ['n3']],
+  [5, [], []],
+  [4, ['n4'], ['n3']],
+])('among %i nodes the last one is reported too, and %j are off for repair: %j is marked', async (count, inRepair, marks) => {
+  const { play } = await begin()
+  const lost = ['n3', `n${count}`]
+  expect(await play(1_100, { speakers: NODES.slice(0, count), reports: { n1: lost, n2: lost }, inRepair })).toEqual(marks)
+})
+
+test('nodes in repair do not make a large fault look small', async () => {
+  const { play } = await begin()
+  const lost = ['n3', 'n4', 'n5']
+  expect(await play(1_100, { reports: { n1: lost, n2: lost }, inRepair: ['n5'] })).toEqual([])
+})
+
+test('workloads are read only for a pod to mark, and nothing is marked if the node returns meanwhile', async () => {
+  const { play, seen } = await begin()
+  await play(5_000, { unready: ['n1', 'n2', 'n4', 'n5', 'n6'] })
+  expect(seen.reads).toBe(0)
+  await play(1_500, { ...DEATH, readMs: 3_000 })
+  expect([await play(5_000, { reports: {} }), seen.reads]).toEqual([[], 1])
 })
 
 test('a second report that is a second late begins the probes at once, without a warning', async () => {

@@ -28,6 +28,14 @@ export interface Backend {
   readonly isReady: boolean
 }
 
+/** A DaemonSet or StatefulSet. The controller reads them only when it is about to mark a pod. */
+export interface Workload {
+  readonly kind: 'DaemonSet' | 'StatefulSet'
+  readonly name: string
+  /** A rolling update has old pods left to replace. It may be stuck, and then lasts until somebody mends it. */
+  readonly isUpdating: boolean
+}
+
 export interface PodRef {
   readonly namespace: string
   readonly name: string

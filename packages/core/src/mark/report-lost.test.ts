@@ -13,7 +13,10 @@ test('the first three of a majority report a known speaker that none of them hea
       const reportOf = (self: string) => {
         const heard = NODES.filter((node) => node !== self && !dead.includes(node))
         const heardAt = new Map(known.map((node) => [node, 0]))
-        return findLostNodes({ self, speakers: new Set(speakers), heard, rank, now: 1 }, { ...NO_LOST_REPORT, heardAt }).lost
+        return findLostNodes(
+          { self, speakers: new Set(speakers), isNotReady: () => false, heard, rank, now: 1 },
+          { ...NO_LOST_REPORT, heardAt },
+        ).lost
       }
       for (const node of NODES) {
         const isDue = [speakers, dead, known].every((list) => list.includes(node)) && living.length > speakers.length / 2
@@ -26,10 +29,11 @@ test('the first three of a majority report a known speaker that none of them hea
 })
 
 /** Speaker a of four hears all others at first. Returns its report after each step; a letter stands for a node. */
-function follow(steps: Readonly<Record<number, string>>): readonly string[] {
+function follow(steps: Readonly<Record<number, string>>, notReady = ''): readonly string[] {
+  const isNotReady = (node: string) => notReady.includes(node)
   let last = NO_LOST_REPORT
   const reports = Object.entries({ 0: 'bcd', ...steps }).map(([ms, heard]) => {
-    last = findLostNodes({ self: 'a', speakers: new Set('abcd'), heard: [...heard], rank, now: Number(ms) }, last)
+    last = findLostNodes({ self: 'a', speakers: new Set('abcd'), isNotReady, heard: [...heard], rank, now: Number(ms) }, last)
     return last.lost.join('')
   })
   return reports.slice(1)
@@ -43,3 +47,12 @@ test.each<[string, Record<number, string>, string[]]>([
   ['waits 5 s for the last port of a switch', { 1000: '', 4001: 'bc', 9000: 'bc', 9001: 'bc' }, ['', '', '', 'd']],
   ['does not wait for a node that was heard since', { 1000: '', 5000: 'bcd', 6000: 'bc' }, ['', '', 'd']],
 ])('a report %s', (_, steps, reports) => expect(follow(steps)).toEqual(reports))
+
+test.each([
+  ['', 'd'],
+  ['d', 'cd'],
+  ['b', 'd'],
+  ['bd', 'cd'],
+])('c dies after d, and Kubernetes has given up "%s": the report has %s', (notReady, report) => {
+  expect(follow({ 1000: 'bc', 2000: 'b' }, notReady)).toEqual(['d', report])
+})

@@ -24,6 +24,8 @@ export interface Hearing {
   readonly self: string
   /** The nodes that have a speaker's pod. */
   readonly speakers: ReadonlySet<string>
+  /** Whether Kubernetes has given the node up. While it is silent too, as during a repair, a majority does not need it. */
+  readonly isNotReady: (node: string) => boolean
   /** The other nodes whose heartbeats arrive on any link. */
   readonly heard: readonly string[]
   /** Ranks the possible reporters of a lost node. Those with the smallest strings report it. */
@@ -50,10 +52,11 @@ export const NO_LOST_REPORT: LostReport = { lost: [], heardAt: new Map(), minori
  * otherwise have to begin its probes again. That case is common: among three nodes, one death and one stalled speaker already cost the
  * majority. After LONGEST_STALL_MS without a majority, the report becomes empty.
  */
-export function findLostNodes({ self, speakers, heard, rank, now }: Hearing, last: LostReport): LostReport {
+export function findLostNodes({ self, speakers, isNotReady, heard, rank, now }: Hearing, last: LostReport): LostReport {
   const living = new Set([self, ...heard].filter((node) => speakers.has(node)))
   const heardAt = new Map([...last.heardAt, ...heard.map((node) => [node, now] as const)])
-  const hasMajority = 2 * living.size > speakers.size
+  const expected = [...speakers].filter((node) => living.has(node) || !isNotReady(node))
+  const hasMajority = 2 * living.size > expected.length
   const minoritySince = last.minoritySince ?? now
   const cutOffAt = now - minoritySince > LONGEST_STALL_MS ? now : last.cutOffAt
 

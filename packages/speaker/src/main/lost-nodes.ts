@@ -30,7 +30,8 @@ export function createLostNodesReporter(
     if (heard === undefined) return
     const speakers = new Set(facts.speakers.values().map(({ node }) => node))
     const heardAt = new Map([...last.heardAt].filter(([node]) => facts.nodes.has(node)))
-    const report = findLostNodes({ self, speakers, heard, rank, now: clock.now() }, { ...last, heardAt })
+    const isNotReady = (node: string): boolean => facts.nodes.get(node)?.notReady === true
+    const report = findLostNodes({ self, speakers, isNotReady, heard, rank, now: clock.now() }, { ...last, heardAt })
     if (!isDeepStrictEqual(report.lost, last.lost)) {
       log.info('lost nodes reported', { nodes: report.lost })
       void nodeReport.write({ lostNodes: report.lost })
