@@ -84,7 +84,7 @@ export { followSpeakers } from './feed/follow-speakers.ts'
 export type { Move, SpeakersReport } from './feed/report.ts'
 export { nodeWithTraffic, type OwnerReport } from './ownership/owners.ts'
 export { isAbsent, listLost, type NodeReport } from './ownership/ownership.ts'
-export { ACCEPTED_SECONDS, describeOutage, type NodeFailure } from './prediction/outage.ts'
+export { ACCEPTED_SECONDS, describeOutage, type NodeFailure, OWN_PODS_ONLY } from './prediction/outage.ts'
 export { predictNodeFailures } from './prediction/predict.ts'
 export { readMovePolicy } from './prediction/site.ts'
 export {

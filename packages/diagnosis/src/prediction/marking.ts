@@ -2,7 +2,15 @@
  * Predicts whether the controller would mark a Service's pods on a dead node NotReady (--mark-pods-of-lost-nodes), which takes
  * them out of the Service before Kubernetes notices the loss. It uses the controller's own rule to choose the pods.
  */
-import { choosePods, type PodChoice, type ServiceKey, type ServiceView } from '@clarion/core'
+import {
+  choosePods,
+  isTooManyLost,
+  type PodChoice,
+  type ServiceKey,
+  type ServiceView,
+  spareUpdating,
+  stoppedSpeakers,
+} from '@clarion/core'
 import { readSwitch, type Site, sendsHeartbeats } from './site.ts'
 
 const MIN_SPEAKERS = 3
@@ -37,6 +45,12 @@ export function findMarkingObstacle(site: Site, service: ServiceView, dead: stri
     return { why: 'the only controller runs there too', remedy: 'run two controllers on different nodes' }
   if (reporters.length < MIN_SPEAKERS - 1 || !sendsHeartbeats(speakers.get(dead)))
     return { why: 'the speakers do not report the loss', remedy: 'run all speakers with heartbeats and --report-lost-nodes' }
+  const silent = listSilentSpeakers(site)
+  if (silent.size > 0 && isTooManyLost(dead, silent, connection.facts))
+    return {
+      why: 'marking pods NotReady refuses to act while so many speakers are down',
+      remedy: 'repair the speakers that do not run',
+    }
   if (connection.facts.blockedNodes?.includes(dead))
     return { why: 'the controller cannot probe that node', remedy: 'let the controller’s pods reach TCP port 7946 of all nodes' }
 
@@ -49,7 +63,20 @@ export function findMarkingObstacle(site: Site, service: ServiceView, dead: stri
   if (pods.length === 0) return { why: 'its endpoints name no pods to mark' }
   if (sparedPod?.spared === 'NamespaceNotListed')
     return { why: 'marking pods NotReady leaves its namespace out', remedy: `add ${service.namespace} to ${advice.namespaces}` }
+  if (sparedPod?.spared === 'WorkloadsUnread')
+    return { why: 'DaemonSets or StatefulSets cannot be listed, and marking pods NotReady spares those in an update' }
+  if (sparedPod?.spared === 'WorkloadUpdating')
+    return {
+      why: `marking pods NotReady spares ${sparedPod.pod.name} during its update`,
+      remedy: 'finish or undo the rolling update',
+    }
   return sparedPod && { why: `marking pods NotReady spares ${sparedPod.pod.name}, the last pod of a Service` }
+}
+
+/** Returns the nodes that the speakers report as lost already, because the node or its speaker is down. */
+function listSilentSpeakers({ connection: { facts } }: Site): ReadonlySet<string> {
+  const withSpeaker = facts.speakers.values().map(({ node }) => node)
+  return new Set([...stoppedSpeakers(facts.speakers), ...withSpeaker.filter((node) => facts.nodes.get(node)?.notReady)])
 }
 
 /** Runs the controller's rule for a whole namespace, because it spares a pod that is the last one of any Service. */
@@ -63,7 +90,10 @@ function choosePodsByService(
   const { services, nodes, speakers } = connection.facts
   const byIndex = new Map(slices.map((slice, i) => [`${i}`, slice]))
   const facts = { services, nodes, speakers, reports: new Map(), slices: byIndex, isStale: false }
-  const choices = choosePods(dead, new Set([dead]), facts, { lbClass, namespaces })
+  const workloads = backends.workloads && (backends.workloads.get(namespace) ?? [])
+  const choices = choosePods(dead, new Set([dead]), facts, { lbClass, namespaces }).map((choice) =>
+    spareUpdating(choice, workloads),
+  )
   const byUid = new Map(choices.map((choice) => [choice.pod.uid, choice]))
   const choicesByService = new Map<ServiceKey, readonly PodChoice[]>()
   for (const { service, backends: pods } of slices) {

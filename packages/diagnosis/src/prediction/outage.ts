@@ -38,13 +38,17 @@ export interface NodeFailure extends Outage {
 /** `plan --node-failure --strict` fails for an outage that is longer than this. */
 export const ACCEPTED_SECONDS = 2
 
+/** Every prediction has this limit. Nothing in the cluster says which Services a pod calls. */
+export const OWN_PODS_ONLY =
+  'Only a Service’s own pods are judged, not those behind them, such as the applications of an ingress. If one of those runs on the dead node, requests can fail for about 50 s, or for minutes if it is the only one (docs/layer2.md#when-a-node-dies).'
+
 export const isWorse = (a: Outage, b: Outage): boolean => a.seconds > b.seconds || (a.seconds === b.seconds && a.share > b.share)
 
 export function describeOutage({ outcome, seconds, share }: Outage): string {
   const failing = share < 1 ? `${Math.max(1, Math.round(100 * share))}% fail` : 'down'
   const messages: Readonly<Record<Outcome, string>> = {
     NotAnnounced: 'down already',
-    Unaffected: 'no outage',
+    Unaffected: 'not affected directly',
     BackWithinSecond: 'back within 1 s',
     BackAfterGossip: `down for about ${seconds} s`,
     BackAfterBFD: `${failing} for ${seconds} s`,

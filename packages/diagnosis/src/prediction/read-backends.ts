@@ -4,10 +4,19 @@
  */
 
 import type { ClusterFacts } from '@clarion/cluster'
-import type { BackendSlice, EndpointView, ServiceKey, ServiceView } from '@clarion/core'
+import type { BackendSlice, EndpointView, ServiceKey, ServiceView, Workload } from '@clarion/core'
 import { type Ip, parseIp } from '@clarion/inet'
-import { type Fits, type MisfitsOf, readBackends, serviceKey, type V1EndpointSlice, type V1Service } from '@clarion/kinds'
-import { type ApiClient, readObjects } from '@clarion/kube'
+import {
+  type Fits,
+  type MisfitsOf,
+  readBackends,
+  readWorkload,
+  serviceKey,
+  textAt,
+  type V1EndpointSlice,
+  type V1Service,
+} from '@clarion/kinds'
+import { type ApiClient, type Listed, readObjects } from '@clarion/kube'
 import * as z from 'zod'
 import type { ClusterConnection } from '../cluster/connection.ts'
 import { ifRead, type Reading } from '../cluster/reading.ts'
@@ -52,11 +61,13 @@ export interface Backends {
   readonly slices: ReadonlyMap<string, readonly BackendSlice[]>
   /** The Services with publishNotReadyAddresses. */
   readonly neverUnready: ReadonlySet<ServiceKey>
+  /** The DaemonSets and StatefulSets by namespace, or undefined if they cannot be listed. */
+  readonly workloads: ReadonlyMap<string, readonly Workload[]> | undefined
   /** The kind of workload that each Service's selector selects, if that is known. */
   readonly selected: ReadonlyMap<ServiceKey, 'one pod' | 'DaemonSet' | undefined>
 }
 
-/** Reads the Services' namespace, or all if they are in several. DaemonSets only refine the result, so their list may fail. */
+/** Reads the Services' namespace, or all if they are in several. Workloads only refine the result, so their lists may fail. */
 export async function fetchBackends(
   { facts }: ClusterConnection,
   client: Pick<ApiClient, 'request'>,
@@ -64,10 +75,11 @@ export async function fetchBackends(
 ): Promise<Reading<Backends>> {
   const [namespace, another] = new Set(views.map((view) => view.namespace))
   const scope = namespace === undefined || another !== undefined ? '' : `/namespaces/${encodeURIComponent(namespace)}`
-  const [sliceList, serviceList, daemonSetList] = await Promise.all([
+  const [sliceList, serviceList, daemonSetList, statefulSetList] = await Promise.all([
     readObjects(client, `/apis/discovery.k8s.io/v1${scope}/endpointslices`),
     readObjects(client, `/api/v1${scope}/services`, 'spec.type=LoadBalancer'),
     readObjects(client, `/apis/apps/v1${scope}/daemonsets`),
+    readObjects(client, `/apis/apps/v1${scope}/statefulsets`),
   ])
   if ('failure' in sliceList) return sliceList
   if ('failure' in serviceList) return serviceList
@@ -88,6 +100,7 @@ export async function fetchBackends(
         findSelectedWorkload(service, daemonSets),
       ]),
     ),
+    workloads: groupWorkloads(daemonSetList, statefulSetList),
     ready: new Map(Array.from(byService, ([key, own]) => [key, listReady(own, nodeByIp)])),
     slices: Map.groupBy(slices, (slice) => slice.service.slice(0, slice.service.indexOf('/'))),
     neverUnready: new Set(published.map(({ metadata }) => serviceKey(metadata.namespace, metadata.name))),
@@ -102,7 +115,19 @@ export function assumeBackends({ endpoints }: ClusterFacts): Backends {
     return nodes.map((nodeName) => ({ nodeName, hints: {}, manager: ENDPOINT_SLICE_CONTROLLER }))
   }
   const ready = new Map(Array.from(endpoints, ([key, slices]) => [key, listEndpoints(slices)]))
-  return { ready, slices: new Map(), neverUnready: new Set(), selected: new Map() }
+  return { ready, slices: new Map(), neverUnready: new Set(), workloads: new Map(), selected: new Map() }
+}
+
+function groupWorkloads(daemonSets: Listed, statefulSets: Listed): Backends['workloads'] {
+  if ('failure' in daemonSets || 'failure' in statefulSets) return undefined
+  const byNamespace = new Map<string, Workload[]>()
+  const add = (kind: Workload['kind'], object: unknown): void => {
+    const [namespace = '', workload] = [textAt(object, 'metadata', 'namespace'), readWorkload(kind, object)]
+    if (workload !== undefined) byNamespace.set(namespace, [...(byNamespace.get(namespace) ?? []), workload])
+  }
+  for (const object of daemonSets.objects) add('DaemonSet', object)
+  for (const object of statefulSets.objects) add('StatefulSet', object)
+  return byNamespace
 }
 
 function findSelectedWorkload(

@@ -72,9 +72,11 @@ With `--strict`, warnings also cause exit code 1. Lines that begin with `Not che
 Each row says what new connections to a Service would see if a node lost power. Without a node's name, it is the node whose loss is worst for that
 Service. `-o json` has the fields `service`, `node`, `outcome`, `seconds`, `share`, `why` and `remedy`. `seconds` is null if no end is known.
 
+**Only a Service's own pods are judged.** The applications behind an ingress [can fail for longer](../layer2.md#when-a-node-dies). `limits` in the JSON says so too.
+
 | outcome | meaning |
 | --- | --- |
-| `Unaffected` | The Service's traffic does not use the node. |
+| `Unaffected` | Neither the Service's IP nor its own pods depend on the node. |
 | `BackWithinSecond` | Heartbeats move the IP, and it reaches only living pods. |
 | `BackAfterGossip` | A speaker sends no heartbeats, so the IP moves after about 7 s. |
 | `BackAfterBFD`, `BackAfterHoldTime` | The router uses the dead node until BFD or the hold time ends the session. |
@@ -91,6 +93,7 @@ With `--strict`, an outage above 2 s causes exit code 1, and so does `CannotTell
 
 - It holds for the present owner of each IP and the present places of the pods. Run it again after a rollout.
 - It assumes the default timers of Kubernetes, and a service proxy that follows the hints of `trafficDistribution`, as kube-proxy 1.34 does.
+- It cannot know that marking spares a node for ten minutes after a wrong mark.
 - It assumes that etcd runs on the control planes, unless nodes have the label `node-role.kubernetes.io/etcd`.
 - It takes the hold time and BFD's interval from your objects, but the router can negotiate other ones.
 - It ranks routes as one router without a policy would.

@@ -61,7 +61,8 @@ function describePods({ count, nodes }: ReadyPods): string {
 
 function renderNodeFailure(row: NodeFailure, paint: Paint): string {
   const message = `${row.node === null ? '' : `${row.node}: `}${describeOutage(row)} (${row.why})`
-  return renderFinding({ message, remedy: row.remedy }, paint)
+  const limit = { message: 'Only its own pods are judged, not the applications behind them.', remedy: null }
+  return renderFinding({ message, remedy: row.remedy }, paint) + renderFinding(limit, paint)
 }
 
 function renderFinding({ message, remedy }: Pick<Attempt, 'message' | 'remedy'>, paint: Paint): string {

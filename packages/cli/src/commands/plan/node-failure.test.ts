@@ -25,6 +25,11 @@ const DAEMON_SET = `---\n{apiVersion: apps/v1, kind: DaemonSet, metadata: {names
 const SHARED = { claims: new Map([['192.0.2.130', { holders: [{ service: 'shop/web' }, { service: 'shop/dns' }] }]]) }
 const N9 = `---\n{apiVersion: v1, kind: Node, metadata: {name: n9}, status: {addresses: [{type: InternalIP, address: 192.0.2.9}]}}`
 
+const UPDATING = `---\n{apiVersion: apps/v1, kind: StatefulSet, metadata: {name: web, namespace: shop}, spec: {}, status: {replicas: 2}}`
+const FIVE = { n1: '', n2: '', n3: '', n4: '', n5: '' }
+const speakersOf = (nodes: object, stopped?: string) =>
+  new Map(Object.keys(nodes).map((node) => [node, { node, state: 'ready', isStopped: node === stopped }]))
+
 interface Setting {
   pods?: readonly string[]
   spec?: string
@@ -287,6 +292,8 @@ describe('early marking cannot act, and the policy Local would leave no node to 
     [{ controllers: ['n1'] }, /only controller/, /two controllers/],
     [{ flags: { 'mark-pods-of-lost-nodes': 'true' } }, /do not report/, /--report-lost-nodes/],
     [{ flags: { ...MARKING, 'mark-pods-in': 'blog, mail' } }, /namespace/, /add shop/],
+    [{ more: UPDATING, edit: [/web-n/g, 'web-'] }, /spares web-1 during its update/, /finish or undo/],
+    [{ nodes: FIVE, reported: { speakers: speakersOf(FIVE, 'n5') } }, /so many speakers/, /repair the speakers/],
     [{ more: sliceYaml('admin', ['n1']) }, /spares web-n1/, /PreferSameNode/],
   ])('%j', async (setting, why, remedy) => {
     expect(await plan({ ...base, ...setting }, 'n1')).toMatchObject({
@@ -295,6 +302,19 @@ describe('early marking cannot act, and the policy Local would leave no node to 
       remedy: expect.stringMatching(remedy),
     })
   })
+})
+
+test('a node that is off for repair does not keep marking from acting', async () => {
+  const { n5: _, ...nodes } = FIVE
+  const more = `---\n{apiVersion: v1, kind: Node, metadata: {name: n5}, status: {conditions: [{type: Ready, status: Unknown}]}}`
+  const setting = { flags: MARKING, nodes, more, reported: { speakers: speakersOf(FIVE) } }
+  expect(await plan(setting, 'n1')).toMatchObject({ outcome: 'ShareFailsUntilMarked' })
+})
+
+test('a node without the IP and without pods is not called harmless', async () => {
+  const { outcome, text } = await plan({ spec: LOCAL }, 'n3')
+  expect([outcome, /no outage/i.test(text)]).toEqual(['Unaffected', false])
+  expect(text).toMatch(/not affected directly.*own pods are judged, not those behind them/s)
 })
 
 test('the table names the worst node, and its fix stands below', async () => {

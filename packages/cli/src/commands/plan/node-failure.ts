@@ -7,6 +7,7 @@ import {
   describeOutage,
   listHealthNotes,
   type NodeFailure,
+  OWN_PODS_ONLY,
   predictNodeFailures,
   whyAssumed,
 } from '@clarion/diagnosis'
@@ -24,8 +25,9 @@ export interface NodeFailureOptions extends CommonOptions {
 }
 
 const DISCLAIMERS = [
+  OWN_PODS_ONLY,
   'This concerns new connections. Open connections through the node, or to its pods, can break in every case.',
-  'Not checked: it assumes the default timers of Kubernetes, routers without policies of their own, and that clarion doctor finds no problem.',
+  'Not checked: it assumes the default timers of Kubernetes, routers without policies of their own, no cut of that node in the last ten minutes, and that clarion doctor finds no problem.',
 ]
 
 export async function planNodeFailure(connection: ClusterConnection, options: NodeFailureOptions): Promise<Answer> {
@@ -42,7 +44,7 @@ export async function planNodeFailure(connection: ClusterConnection, options: No
   // The notes name the nodes whose speakers report a failed health check, or wait after a boot.
   const notes = listHealthNotes(believedHealth(facts))
   return {
-    value: { node: node ?? null, services: predictions, notes },
+    value: { node: node ?? null, services: predictions, notes, limits: DISCLAIMERS },
     text: (paint) => renderNodeFailures(predictions, notes, paint),
     code,
   }
