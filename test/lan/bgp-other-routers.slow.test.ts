@@ -9,7 +9,7 @@ import { bgpAdvertisement, bgpPeer, nodeObjects, WEB_ROUTE, WEB_ROUTE6 } from '@
 import { becomes, ROUTER } from '@clarion/lab/bgp/routed-lan'
 import { openLifetime } from '@clarion/lab/machine/lifetime'
 import { start } from '@clarion/lab/machine/processes'
-import { ensure, type Requirement } from '@clarion/lab/machine/requirements'
+import { ensure, GOBGP, OPENBGPD, type Requirement } from '@clarion/lab/machine/requirements'
 import { run } from '@clarion/lab/machine/run'
 import { whyNoLan } from '@clarion/lab/network/lane'
 import { findPrivileges } from '@clarion/lab/network/privileges'
@@ -31,7 +31,7 @@ interface OtherRouter {
 
 const ROUTERS: Readonly<Record<string, OtherRouter>> = {
   GoBGP: {
-    needs: { command: 'gobgpd', apt: 'gobgpd' },
+    needs: GOBGP,
     config: (nodes) =>
       JSON.stringify({
         global: { config: { as: 64_500, 'router-id': ROUTER.ip } },
@@ -46,7 +46,7 @@ const ROUTERS: Readonly<Record<string, OtherRouter>> = {
     best: /^\*> *\S+ +(\S+)/m,
   },
   OpenBGPD: {
-    needs: { command: 'bgpctl', apt: 'openbgpd' },
+    needs: OPENBGPD,
     config: (nodes, folder) =>
       [
         `AS 64500\nrouter-id ${ROUTER.ip}\nfib-update no\nsocket "${folder}/socket"`,

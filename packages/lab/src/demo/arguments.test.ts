@@ -11,7 +11,11 @@ describe('arguments of the demo', () => {
       simulated: false,
       bgp: true,
     }))
-  test('of the page', () => expect(demoArguments(['--ui', '--port', '8080'])).toMatchObject({ ui: ['--port=8080'] }))
+  test('of the page', () =>
+    expect(demoArguments(['--ui', '--port', '8080'])).toMatchObject({ ui: { port: 8080, opensBrowser: true } }))
+  test.each(['65536', '-1', 'http', ''])('--port=%s is refused', (port) =>
+    expect(demoArguments(['--ui', `--port=${port}`])).toMatchObject({ code: 2 }),
+  )
   test('help', () => expect(demoArguments(['--help'])).toMatchObject({ code: 0, print: expect.stringContaining('--nodes N') }))
 
   test.each([['1'], ['10'], ['2.5'], ['three'], ['']])('--nodes=%s is refused in one sentence', (nodes) => {

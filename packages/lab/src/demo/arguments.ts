@@ -7,8 +7,14 @@ export interface DemoArguments {
   /** Whether to run in memory even if network namespaces are available. */
   readonly simulated: boolean
   readonly bgp: boolean
-  /** The options to pass to `clarion ui`, or undefined without `--ui`. */
-  readonly ui: readonly string[] | undefined
+  /** The options of the page, or undefined without `--ui`. */
+  readonly ui: PageArguments | undefined
+}
+
+export interface PageArguments {
+  /** The port on 127.0.0.1, or 0 for a free one. */
+  readonly port: number
+  readonly opensBrowser: boolean
 }
 
 /** Arguments, or a text to print with its exit code. */
@@ -17,6 +23,7 @@ export type ParsedArguments = DemoArguments | { readonly print: string; readonly
 const MIN_NODES = 2
 const MAX_NODES = 9
 const DEFAULT_NODES = 3
+const MAX_PORT = 65_535
 
 const help = (command: string) => `${command} [--nodes N] [--keep] [--json] [--simulated | --bgp | --ui]
 
@@ -34,6 +41,8 @@ the nodes answers for it, its cable is pulled, another node takes over.
   --help      this text`
 
 const refuse = (message: string) => ({ print: `${message} See --help.`, code: 2 }) as const
+
+const isPort = (text: string): boolean => /^\d+$/.test(text) && Number(text) <= MAX_PORT
 
 /** Parses the demo's options. `argv` excludes the program's name, and `command` names the program in the help. */
 export function demoArguments(argv: readonly string[], command = 'npm run demo --'): ParsedArguments {
@@ -57,10 +66,12 @@ export function demoArguments(argv: readonly string[], command = 'npm run demo -
     }
     if (values.bgp && values.simulated) return refuse('--bgp runs a real router, and cannot be simulated.')
     const { keep, json, simulated, bgp, ui, port } = values
-    const uiArgs = [...(values['no-open'] ? ['--no-open'] : []), ...(port === undefined ? [] : [`--port=${port}`])]
     if (ui && (json || simulated || bgp)) return refuse('--ui does not go with --json, --simulated or --bgp.')
-    if (!ui && uiArgs.length > 0) return refuse('--no-open and --port need --ui.')
-    return { nodes, keep, json, simulated, bgp, ui: ui ? uiArgs : undefined }
+    if (!ui && (values['no-open'] || port !== undefined)) return refuse('--no-open and --port need --ui.')
+    if (port !== undefined && !isPort(port))
+      return refuse(`--port must be a number from 0 to ${MAX_PORT}, not ${JSON.stringify(port)}.`)
+    const page = { port: Number(port ?? 0), opensBrowser: !values['no-open'] }
+    return { nodes, keep, json, simulated, bgp, ui: ui ? page : undefined }
   } catch (error) {
     return refuse(error instanceof Error ? `${error.message.split('. ')[0]}.` : String(error))
   }

@@ -7,7 +7,7 @@ import { openLifetime } from '../machine/lifetime.ts'
 import { metersAreUrgent } from '../machine/processes.ts'
 import { ensure, LAB_NEEDS } from '../machine/requirements.ts'
 import { canMakeNamespaces, findPrivileges, inOwnNamespaces, runAgain } from '../network/privileges.ts'
-import { type DemoArguments, demoArguments } from './arguments.ts'
+import { type DemoArguments, demoArguments, type PageArguments } from './arguments.ts'
 import { openLanStage, shellCommandFor } from './lan-stage.ts'
 import { findSharedHome, playBesidePage, takeCommands } from './page.ts'
 import { play } from './play.ts'
@@ -38,14 +38,14 @@ export async function runDemo(command: string, build: () => Promise<void>): Prom
   return canMakeNamespaces(privileges) ? await perform(args, build) : await runAgain(inOwnNamespaces(privileges))
 }
 
-async function startWithPage(uiArgs: readonly string[], build: () => Promise<void>): Promise<number> {
+async function startWithPage(page: PageArguments, build: () => Promise<void>): Promise<number> {
   const why = whyNoNamespaces()
   if (why !== undefined) {
     complain(`--ui needs network namespaces. ${why}`)
     return 1
   }
   await build()
-  return await playBesidePage(uiArgs, findPrivileges())
+  return await playBesidePage(page, findPrivileges())
 }
 
 function whyNoNamespaces(): string | undefined {

@@ -5,7 +5,7 @@ import type { Claim } from '../judges/history.ts'
 import type { Summary } from '../judges/measure.ts'
 import type { Lifetime } from '../machine/lifetime.ts'
 import type { LogLine } from '../machine/log-lines.ts'
-import { nodeProgram, type Program, start } from '../machine/processes.ts'
+import { nodeProgram, type Program, type Start, start } from '../machine/processes.ts'
 import type { Host } from '../network/topology.ts'
 import type { ConnectionsResult } from './connections.ts'
 import type { MeterResult } from './meter-count.ts'
@@ -230,11 +230,18 @@ const isTimes = (of: unknown): of is Record<string, AnswerTimes> => typeof of ==
 const HEALTH_PORT = 17_472
 
 /** Makes `folder/NAME.sock`, which leads to the health port of the host's speaker, also while its cable is out. */
-export async function relayHealthPort(host: Pick<Host, 'name' | 'ns'>, folder: string, lifetime: Lifetime): Promise<Program> {
-  const relay = start(
-    { name: `relay ${host.name}`, host, ...program('relay', [join(folder, `${host.name}.sock`), HEALTH_PORT]) },
-    lifetime,
-  )
+export function relayHealthPort(host: Pick<Host, 'name' | 'ns'>, folder: string, lifetime: Lifetime): Promise<Program> {
+  return relayPort({ name: `relay ${host.name}`, host }, join(folder, `${host.name}.sock`), HEALTH_PORT, lifetime)
+}
+
+/** Makes a port of 127.0.0.1 in another network namespace reachable by a Unix socket. */
+export async function relayPort(
+  where: Pick<Start, 'name' | 'host' | 'inside'>,
+  socket: string,
+  port: number,
+  lifetime: Lifetime,
+): Promise<Program> {
+  const relay = start({ ...where, ...program('relay', [socket, port]) }, lifetime)
   await relay.log.message('relaying', { within: 30_000 })
   return relay
 }

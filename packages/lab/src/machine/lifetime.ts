@@ -11,22 +11,41 @@ export interface Lifetime {
 
 const SIGNALS = { SIGINT: 130, SIGTERM: 143, SIGHUP: 129 } // exit codes as a shell gives them: 128 + number
 
-/** `beforeSignalExit` may print a last line when a signal ends the run. */
-export function openLifetime(beforeSignalExit: (signal: string) => void = () => {}): Lifetime {
+/** Returns a lifetime that only its owner ends, for a program that handles signals itself. */
+export function createLifetime(): Lifetime {
   const undos = new Set<() => void>()
-  const end = () => {
-    const failures: unknown[] = []
-    for (const undo of [...undos].reverse()) {
-      undos.delete(undo)
-      try {
-        undo()
-      } catch (failure) {
-        failures.push(failure)
+  return {
+    onEnd(undo) {
+      undos.add(undo)
+      return () => {
+        if (undos.delete(undo)) undo()
       }
+    },
+    end() {
+      const failures: unknown[] = []
+      for (const undo of [...undos].reverse()) {
+        undos.delete(undo)
+        try {
+          undo()
+        } catch (failure) {
+          failures.push(failure)
+        }
+      }
+      if (failures.length > 0) throw new AggregateError(failures, `not everything could be undone: ${failures.join('; ')}`)
+    },
+  }
+}
+
+/** Returns a lifetime that also ends with this process. `beforeSignalExit` may print a last line when a signal ends the run. */
+export function openLifetime(beforeSignalExit: (signal: string) => void = () => {}): Lifetime {
+  const lifetime = createLifetime()
+  const end = () => {
+    try {
+      lifetime.end()
+    } finally {
+      process.off('exit', end)
+      for (const [signal, listener] of listeners) process.off(signal, listener)
     }
-    process.off('exit', end)
-    for (const [signal, listener] of listeners) process.off(signal, listener)
-    if (failures.length > 0) throw new AggregateError(failures, `not everything could be undone: ${failures.join('; ')}`)
   }
   const listeners = Object.entries(SIGNALS).map(([signal, code]) => {
     const listener = () => {
@@ -41,13 +60,5 @@ export function openLifetime(beforeSignalExit: (signal: string) => void = () => 
     return [signal, listener] as const
   })
   process.on('exit', end)
-  return {
-    onEnd(undo) {
-      undos.add(undo)
-      return () => {
-        if (undos.delete(undo)) undo()
-      }
-    },
-    end,
-  }
+  return { onEnd: lifetime.onEnd, end }
 }

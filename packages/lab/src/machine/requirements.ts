@@ -26,6 +26,8 @@ export const JUDGES: readonly Requirement[] = [
 
 export const TSHARK: Requirement = { command: 'tshark', apt: 'tshark' }
 export const SHELLCHECK: Requirement = { command: 'shellcheck', apt: 'shellcheck' }
+export const GOBGP: Requirement = { command: 'gobgpd', apt: 'gobgpd' }
+export const OPENBGPD: Requirement = { command: 'bgpctl', apt: 'openbgpd' }
 export const IPVSADM: Requirement = { command: 'ipvsadm', apt: 'ipvsadm' }
 export const OPEN_VSWITCH: Requirement = { command: 'ovs-vsctl', apt: 'openvswitch-switch' }
 

@@ -63,6 +63,12 @@ export function inOwnNamespaces(privileges: Privileges): Surroundings {
     : { words: ['unshare', ...UNSHARE, ...script], env: { [INSIDE]: '1' } }
 }
 
+/** Returns a command prefix that enters the network namespace which `inOwnNamespaces` has given to a process. */
+export function besideProcess(pid: number, privileges: Privileges): readonly string[] {
+  const user = canMakeNamespaces(privileges) ? [] : ['--user', '--preserve-credentials']
+  return ['nsenter', `--target=${pid}`, ...user, '--net', '--']
+}
+
 /** Starts this program again with the same arguments, and resolves with its exit code. SIGTERM is forwarded. */
 export function runAgain({ words, env }: Surroundings): Promise<number> {
   const [command = '', ...args] = [...words, process.execPath, ...process.execArgv, ...process.argv.slice(1)]

@@ -10,12 +10,11 @@
  */
 import type { Change } from '@clarion/cluster'
 import { followCluster, followSpeakers, type Inspection } from '@clarion/diagnosis'
-import { backgroundClock, CommandRefused, collectWhenCalm, mainHeap, systemClock } from '@clarion/program'
+import { backgroundClock, CommandRefused, collectWhenCalm, mainHeap, openBrowser, systemClock } from '@clarion/program'
 import { fragmentOf, pageFiles, readRoute } from '@clarion/ui'
 import type { CommonOptions } from '../../options.ts'
 import { commandsAt } from '../../output/shell.ts'
 import { inspectAgain, type Repeating, repeatWithBackoff } from './inspection.ts'
-import { openBrowser } from './open-browser.ts'
 import { servePage } from './server.ts'
 import { type Allocation, affectsAllocation, surveyAllocation } from './view/allocation.ts'
 import { buildView } from './view/build-view.ts'
