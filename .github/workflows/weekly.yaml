@@ -45,6 +45,8 @@ jobs:
             steps: histories 'histories, unwell' 'histories, no address' 'histories, 8 nodes' 'histories, 17 nodes'
           - name: kubernetes
             steps: Kubernetes
+    env:
+      CLARION_SECOND_TRY: fails # Otherwise nobody would notice a flaky test.
     runs-on: ubuntu-24.04
     timeout-minutes: 300 # GitHub ends a job after six hours.
     container:

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals'
 import fc from 'fast-check'
 import { type Groups, groupFiles, runGroups } from './groups.ts'
-import { NO_TESTS } from './tally.ts'
+import { NO_TESTS, TIMED_OUT } from './tally.ts'
 
 test('each file is in exactly one group', () => {
   const anyFile = fc
@@ -41,8 +41,14 @@ test('a failure in a group is reported with its own file', async () => {
   })
 })
 
-test('a test that fails only in its group is named', async () => {
-  expect(await play(['a: sums'])).toMatchObject({ failures: [], retried: ['the group of a: sums'] })
+test('a test that fails only in its group fails the run, also beside another failure', async () => {
+  const leaked = 'the group of a: sums, although its files pass alone'
+  expect(await play(['a: sums'])).toMatchObject({ failures: [leaked], retried: [] })
+  expect(await play(['a: sums', 'c: sorts'], ['d: sorts'])).toMatchObject({ failures: ['d: sorts', leaked], retried: [] })
+})
+
+test('a test that times out only in its group passes, and is named', async () => {
+  expect(await play([`a: sums${TIMED_OUT}`])).toMatchObject({ failures: [], retried: [`the group of a: sums${TIMED_OUT}`] })
 })
 
 test.each(['lone: sorts', 'unit: the runner ended with code 1'])('%s gets no second try', async (failure) => {

@@ -2,7 +2,7 @@
  * Jest loads all modules anew for each file, which takes longer than most unit tests. So when a whole lane runs, the files of a package run in
  * groups. Jest is given the first file of a group, and load-group.ts adds the tests of the others.
  */
-import type { Tally } from './tally.ts'
+import { type Tally, TIMED_OUT } from './tally.ts'
 
 /** The further files of each group, by its first file. */
 export type Groups = Readonly<Record<string, readonly string[]>>
@@ -27,11 +27,14 @@ export function groupFiles(files: readonly string[], readSource: (file: string) 
   return groups
 }
 
-/** The files of a group that fails run again one by one. That result counts, and it names the right file. */
+/**
+ * The files of a group that fails run again one by one, which names the right file. A test that then passes has met the state that another
+ * file has leaked. That is a failure too, unless the test had only timed out.
+ */
 export async function runGroups(groups: Groups, run: (groups: Groups) => Promise<Tally>): Promise<Tally> {
   const together = await run(groups)
   const listGroupOf = (failure: string): readonly string[] => {
-    const [first = ''] = failure.split(': ')
+    const first = fileOf(failure)
     return groups[first]?.length ? [first, ...groups[first]] : []
   }
   const { inGroup = [], final = [] } = Object.groupBy(together.failures, (failure) =>
@@ -39,13 +42,24 @@ export async function runGroups(groups: Groups, run: (groups: Groups) => Promise
   )
   if (inGroup.length === 0) return together
   const alone = await run(Object.fromEntries(inGroup.flatMap(listGroupOf).map((file) => [file, []])))
+  const failingFiles = new Set(alone.failures.map(fileOf))
+  const onlyInGroup = inGroup.filter((failure) => !listGroupOf(failure).some((file) => failingFiles.has(file)))
+  const { timedOut = [], disturbed = [] } = Object.groupBy(onlyInGroup, (failure) =>
+    failure.endsWith(TIMED_OUT) ? 'timedOut' : 'disturbed',
+  )
   return {
     ...together,
     passed: together.passed + alone.passed,
-    failures: [...final, ...alone.failures],
-    retried: alone.failures.length === 0 ? inGroup.map((failure) => `the group of ${failure}`) : [],
+    failures: [
+      ...final,
+      ...alone.failures,
+      ...disturbed.map((failure) => `the group of ${failure}, although its files pass alone`),
+    ],
+    retried: timedOut.map((failure) => `the group of ${failure}`),
   }
 }
+
+const fileOf = (failure: string): string => failure.split(': ', 1).join()
 
 /** Returns the further files of a group, inside Jest. */
 export function findCompanions(first: string): readonly string[] {

@@ -1,5 +1,6 @@
 import { spawnSync } from 'node:child_process'
-import { readFileSync } from 'node:fs'
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { RELEASED } from '@clarion/lab/cluster/release'
 import { pathInLab } from '@clarion/lab/path-in-lab'
@@ -28,6 +29,23 @@ testOnLinux.each([
   const parts: readonly { readonly steps: string }[] = job.strategy.matrix.include
   expect(job.steps).toContainEqual({ run: `${command} \${{ matrix.steps }}` })
   expect(parts.flatMap(({ steps }) => splitWords(steps)).toSorted()).toEqual(listSteps(command).toSorted())
+})
+
+testOnLinux.each([
+  ['checks.yaml', 'checks', 0],
+  ['weekly.yaml', 'full', 1],
+])('%s shows a second try in its summary, and its job %s ends with the code %i', (file, name, code) => {
+  const folder = mkdtempSync(join(tmpdir(), 'clarion-ci-'))
+  const summary = join(folder, 'summary.md')
+  writeFileSync(join(folder, 'npm'), '#!/bin/sh\n[ -e "$0.tried" ] || { touch "$0.tried"; exit 1; }\n', { mode: 0o700 })
+  const { env: ofJob } = parse(read(`.github/workflows/${file}`)).jobs[name]
+  const env = { PATH: `${folder}:${process.env.PATH}`, GITHUB_STEP_SUMMARY: summary, ...ofJob }
+  try {
+    expect(spawnSync('bash', ['.ci/run', 'demo'], { cwd: ROOT, env }).status).toBe(code)
+    expect(readFileSync(summary, 'utf8')).toBe('### Passed only at the second try\n\n    npm run -s demo\n')
+  } finally {
+    rmSync(folder, { recursive: true })
+  }
 })
 
 test('the step for the last release fails without its commit', () => {
