@@ -88,9 +88,9 @@ function drawLayer2(seed: number): History {
   return seed % 5 < 3 ? history : history.map((line) => line.replace(replaced, 'replace '))
 }
 
-/** Some nodes run the last release, and a node changes its release whenever it gets a new pod. The last release gives up at NetworkUnavailable. */
+/** Some nodes run the last release, and a node changes its release whenever it gets a new pod. */
 export function drawMixedHistory(seed: number): History {
-  const history = drawHistory(seed).filter((line) => !line.includes('network-unavailable'))
+  const history = drawHistory(seed)
   const released = new Set(new Dice(seed + 1).some(new Facts(history).nodes))
   const mixed = Array.from(released, (node) => `released ${node}`)
   for (const line of history) {

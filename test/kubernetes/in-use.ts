@@ -13,7 +13,7 @@ export const EXCLUDED = 'node.kubernetes.io/exclude-from-external-load-balancers
 /** The condition for `kubectl wait` when a node is lost. */
 export const NOT_READY = ['--for=condition=Ready=Unknown', '--timeout=60s']
 export const MOVED_WITHIN = 10_000 // ms
-/** `installClarion` asks for a failback by the hash after 2 s, and the last release has one after 90 s. */
+/** `installClarion` asks for a failback by the hash after 2 s. */
 export const BACK_WITHIN = 120_000 // ms
 const SILENCE = 2_000 // ms; a member that disappears without a goodbye is given up after 5
 

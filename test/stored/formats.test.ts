@@ -26,6 +26,7 @@ import {
 } from '@clarion/kinds'
 import { describe, expect, test } from '@jest/globals'
 import { parse } from 'yaml'
+import { readFacts } from '../../packages/speaker/src/main/kept-facts.ts'
 
 type Stored = { kind: string; metadata: object; status?: object }
 
@@ -40,7 +41,7 @@ const holdersOf = (claims: Iterable<ClaimView>) =>
   )
 const claimOf = (object: Stored) => viewClaim(addressClaimSchema.parse(object)) as ClaimView
 
-test.each(['0.1', '0.15'])('a folder of %s, whose names `on` and `no` are not quoted', async (release) => {
+test.each(['0.1', '0.15', '0.16'])('a folder of %s, whose names `on` and `no` are not quoted', async (release) => {
   const facts = await readManifests(join(import.meta.dirname, `folder-${release}`), { namespace: 'metallb-system' })
   expect(facts.faults).toEqual([])
   expect(Object.fromEntries(facts.services.values().map(({ key, ips }) => [key, ips]))).toEqual({
@@ -69,6 +70,11 @@ test('a kept configuration of 0.16, with an edit during a hold', () => {
   })
 })
 
+test('the facts that a speaker of 0.16 keeps for its restart', async () => {
+  const facts = await readFacts(join(import.meta.dirname, 'speaker-0.16'), 'n1', Date.parse('2027-01-09T03:01:00Z'))
+  expect(facts).toMatchObject({ entries: [{ address: '192.0.2.128', candidates: ['n2', 'n1'], scores: [100, 0] }] })
+})
+
 describe.each([
   ['as they are in etcd', (object: Stored) => object],
   [
@@ -76,7 +82,7 @@ describe.each([
     ({ status, metadata, ...object }: Stored) => ({ ...object, metadata: { ...metadata, uid: 'new' } }),
   ],
 ])('objects %s', (_, store) => {
-  test.each(['0.4', '0.15'])('of %s', (release) => {
+  test.each(['0.4', '0.15', '0.16'])('of %s', (release) => {
     const stored = (kind: string) => itemsOf(`objects-${release}`, kind).map(store)
     const services = stored('Service')
       .map((object) => serviceSchema.parse(object))

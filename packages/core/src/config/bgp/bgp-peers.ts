@@ -116,8 +116,8 @@ function readPeer(object: PeerObject): Read {
 /**
  * Checks that a peer has exactly one of peerAddress and interface.
  *
- * A peer at the default gateway (the annotation clarion.dev/default-gateway) needs one too, as a placeholder, because 0.15 refuses all
- * BGP objects after a rollback if a peer has neither. An interface that does not exist is harmless.
+ * A peer at the default gateway (the annotation clarion.dev/default-gateway) needs one too, as a placeholder, because MetalLB does not
+ * know the annotation, and refuses its whole configuration if a peer has neither. An interface that does not exist is harmless.
  */
 function checkPeerLocation(spec: BGPPeerSpec, gateway: Family | undefined, at: (field: string) => Place): readonly ConfigFault[] {
   const { peerAddress = '', interface: link = '' } = spec

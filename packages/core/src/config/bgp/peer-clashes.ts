@@ -15,7 +15,7 @@ export interface PeerIdentity {
   readonly nodeSelectors: readonly Selector[]
   /** The peer's address or interface. It is empty if neither is given. */
   readonly at: string
-  /** Set for a peer at the default gateway. `at` is then a placeholder, but must not clash either, because 0.15 refuses that after a rollback. */
+  /** Set for a peer at the default gateway. `at` is then a placeholder, but must not clash either, because MetalLB would refuse that. */
   readonly gateway?: Family | undefined
   readonly vrf: string
   readonly port: number
