@@ -2,11 +2,11 @@
  * Validates the configuration from which the allocator assigns: the objects in the cluster. While they are invalid, the last valid ones stay
  * in force. The verdict also depends on Nodes and Services, because a pool must leave out the IPs that they use.
  */
-import type { Change, ClusterFacts } from '@clarion/cluster'
+import { type Change, type ClusterFacts, networksIn } from '@clarion/cluster'
 import {
-  type ClusterNetworks,
   type ConfigObjects,
   type Configuration,
+  isOurs,
   joinSpans,
   readConfig,
   readWithoutDuplicates,
@@ -20,29 +20,22 @@ import {
 import type { Ip } from '@clarion/inet'
 import { type ConfigVerdict, isSameVerdict, NO_VERDICT, verdictOf } from './verdict.ts'
 
-/** Picks the facts that show the cluster's own networks, which a pool must not overlap. Facts have getters, so a spread would lose them. */
-export function networksIn({
-  nodes,
-  services,
-  serviceCidrs,
-}: Pick<ClusterFacts, 'nodes' | 'services' | 'serviceCidrs'>): ClusterNetworks {
-  return { nodes, services, serviceCidrs }
-}
-
 export class AllocatingConfig {
   readonly #facts: ClusterFacts
+  readonly #lbClass: string | undefined
   readonly #isLeftToOthers: () => boolean
   #verdict = NO_VERDICT
   #lastValid: Configuration | undefined
   /** The objects of the kept copy, and the configuration in them. They stand in for `#lastValid` in the first validation. */
   #kept: { readonly objects: ConfigObjects; readonly config: Configuration | undefined } | undefined
   #wasLeftToOthers = false
-  #overlaps = new Overlaps(undefined, [])
+  #overlaps = new Overlaps(undefined, [], undefined)
   #listener: (verdict: ConfigVerdict) => void = () => {}
 
   /** `isLeftToOthers` says whether another program announces the addresses, so that pools need no advertisement. */
-  constructor(facts: ClusterFacts, isLeftToOthers: () => boolean) {
+  constructor(facts: ClusterFacts, lbClass: string | undefined, isLeftToOthers: () => boolean) {
     this.#facts = facts
+    this.#lbClass = lbClass
     this.#isLeftToOthers = isLeftToOthers
   }
 
@@ -55,7 +48,7 @@ export class AllocatingConfig {
   /** Validates the cluster's objects as if those of the kept copy had been in force until now. */
   startFrom(objects: ConfigObjects | undefined): void {
     if (objects !== undefined) {
-      this.#kept = { objects, config: verdictOf(readConfig(objects, networksIn(this.#facts))).taken }
+      this.#kept = { objects, config: verdictOf(readConfig(objects, networksIn(this.#facts, this.#lbClass))).taken }
       this.#lastValid = undefined
     }
     this.#validate({ hasNewObjects: true })
@@ -85,7 +78,7 @@ export class AllocatingConfig {
     this.#wasLeftToOthers = this.#isLeftToOthers()
     const verdict = this.#findVerdict()
     this.#lastValid = verdict.taken ?? this.#lastValid
-    this.#overlaps = new Overlaps(this.#lastValid, [...this.#facts.services.values()])
+    this.#overlaps = new Overlaps(this.#lastValid, [...this.#facts.services.values()], this.#lbClass)
     if (!hasNewObjects && isSameVerdict(verdict, this.#verdict)) return
     this.#verdict = verdict
     this.#listener(verdict)
@@ -93,7 +86,7 @@ export class AllocatingConfig {
 
   #findVerdict(): ConfigVerdict {
     const objects = this.#facts.config
-    const context = { ...networksIn(this.#facts), before: this.#lastValid ?? this.#kept?.config }
+    const context = { ...networksIn(this.#facts, this.#lbClass), before: this.#lastValid ?? this.#kept?.config }
     const verdict = verdictOf(readConfig(objects, context))
     const warnings = verdict.warnings.filter(({ fault }) => fault !== 'PoolNotAdvertised' || !this.#wasLeftToOthers)
     if (verdict.taken !== undefined || this.#lastValid !== undefined) return { ...verdict, warnings }
@@ -105,11 +98,13 @@ export class AllocatingConfig {
 
 /** Tells which Services can change the verdict, so that the change of any other Service needs no validation. */
 class Overlaps {
+  readonly #lbClass: string | undefined
   readonly #poolSpans: readonly Span[]
   readonly #externalIps: ReadonlySet<Ip>
   readonly #overlapping: ReadonlySet<ServiceKey>
 
-  constructor(config: Configuration | undefined, services: readonly ServiceView[]) {
+  constructor(config: Configuration | undefined, services: readonly ServiceView[], lbClass: string | undefined) {
+    this.#lbClass = lbClass
     this.#poolSpans = joinSpans(config?.pools.flatMap(({ cidrs }) => cidrs.map(spanOfCidr)) ?? [])
     this.#externalIps = new Set(services.flatMap(({ externalIps = [] }) => externalIps))
     this.#overlapping = new Set(services.filter((service) => this.#isOverlapping(service)).map(({ key }) => key))
@@ -120,9 +115,11 @@ class Overlaps {
     return this.#overlapping.has(key) || (service !== undefined && this.#isOverlapping(service))
   }
 
-  /** Whether the Service lists spec.externalIPs, has an address that one lists, or has a cluster IP in a pool. */
-  #isOverlapping({ externalIps, ips, clusterIps = [] }: ServiceView): boolean {
+  /** Whether the Service lists spec.externalIPs, has an address that one lists, or has a cluster IP or another load balancer's IP in a pool. */
+  #isOverlapping(service: ServiceView): boolean {
+    const { externalIps, ips, clusterIps = [] } = service
     if (externalIps !== undefined || ips.some((ip) => this.#externalIps.has(ip))) return true
-    return clusterIps.some((ip) => spansWithin(this.#poolSpans, spanOf(ip)).length > 0)
+    const notFromUs = isOurs(service, this.#lbClass) ? clusterIps : [...clusterIps, ...ips]
+    return notFromUs.some((ip) => spansWithin(this.#poolSpans, spanOf(ip)).length > 0)
   }
 }

@@ -1,11 +1,11 @@
 /** Wires up the webhooks: the HTTPS server, its certificate, and the handlers with their view of the cluster. */
 
 import { X509Certificate } from 'node:crypto'
+import { networksIn } from '@clarion/cluster'
 import { callerPort, certificateSecret, listConfig } from '@clarion/kube'
 import { type Clock, followKeyPair, type KeyPair, type Log, pause, tlsOptions } from '@clarion/program'
 import { createMaker, keepCertificates } from '../certificates/keep-certificates.ts'
 import type { Context } from '../cluster.ts'
-import { networksIn } from '../configuration/allocating.ts'
 import { sha256 } from '../context.ts'
 import type { Probes } from '../probes.ts'
 import type { Part } from '../program.ts'
@@ -86,7 +86,7 @@ function readKnown({ cluster: { facts }, lbClass, namespace, wallNow }: Context,
   const { config, reservations, namespaces } = facts
   const claims = isSynced ? facts.claims.values() : undefined
   const allocator = isSynced ? { facts, lbClass, namespace, hash: sha256, now: wallNow() } : undefined
-  return { config, networks: networksIn(facts), reservations, namespaces, claims, allocator }
+  return { config, networks: networksIn(facts, lbClass), reservations, namespaces, claims, allocator }
 }
 
 /** Serves the certificate that another program, such as cert-manager, writes into `--cert-dir`. */
