@@ -58,11 +58,26 @@ const lan = (...addresses: string[]) => poolObject('lan', addresses)
 const sharing = (namespace: string, port: number) => ({ namespace, share: 'true', ports: [`TCP/${port}`] }) as const
 
 describe('addresses that are probably taken', () => {
-  test('come last, and a node’s own only on request', () => {
+  test('come last, and a node’s own never', () => {
     const site = open([lan('192.0.2.0-192.0.2.5', '192.0.2.255/32')], { nodes: ['192.0.2.3'], router: '192.0.2.2' })
     const lastBytes = ['a', 'b', 'c', 'd', 'e', 'f', 'g'].map((name) => site.create(name)?.replace('192.0.2', ''))
     expect(lastBytes).toEqual(['.4', '.5', '.0', '.1', '.2', '.255', 'PoolsExhausted'])
-    expect(site.create('h', { ask: ['192.0.2.3'] })).toBe('192.0.2.3')
+  })
+
+  test.each([
+    ['a wide range', ['192.0.2.3-192.0.2.7'], 'AddressTaken'],
+    ['a range that is half nodes', ['192.0.2.3-192.0.2.6', '192.0.2.16/28'], '192.0.2.3'],
+    ['an entry of its own', ['192.0.2.3/32', '192.0.2.16/28'], '192.0.2.3'],
+    ['a range beside another node’s entry', ['192.0.2.1-192.0.2.3', '192.0.2.4/32'], 'AddressTaken'],
+  ])('a request for a node’s address in %s', (_, entries, outcome) =>
+    expect(open([lan(...entries)], { nodes: ['192.0.2.3', '192.0.2.4'] }).create('git', { ask: ['192.0.2.3'] })).toBe(outcome),
+  )
+
+  test('a node’s address in a wide range is granted by a reservation, and stays with a Service that has it', () => {
+    const reservations = [reservation('server', { addresses: ['192.0.2.3'], allow: [{ namespaces: ['shop'] }] })]
+    const site = open([lan('192.0.2.0/28')], { nodes: ['192.0.2.3', '192.0.2.4'], reservations })
+    expect(site.create('git', { ask: ['192.0.2.3'] })).toBe('192.0.2.3')
+    expect(site.create('old', { ask: ['192.0.2.4'], ips: ['192.0.2.4'] })).toBe('192.0.2.4')
   })
 
   test('come after the addresses of the next pool', () => {
