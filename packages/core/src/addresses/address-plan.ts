@@ -55,7 +55,9 @@ export interface AddressPlan {
 /** Builds the address plan, in O(n log n) for n addresses in use. */
 export function planAddresses(index: AddressIndex): AddressPlan {
   const { reserved } = index.constraints
-  const held = Map.groupBy(index.holdings(), ({ pool }) => pool)
+  // A reserved address stays `reserved` during an ordinary cooldown, because it is no more available to other Services than before.
+  const holdings = [...index.holdings()].filter(({ ip }) => !index.inCooldown.isOnlyReserved(ip))
+  const held = Map.groupBy(holdings, ({ pool }) => pool)
   const heldIn = (pool: string | undefined) =>
     (held.get(pool) ?? []).map((holding) => stretchOfHolding(holding, reserved)).sort(compareSpans)
   return {

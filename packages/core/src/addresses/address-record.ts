@@ -6,6 +6,7 @@
 
 import { familyOf, type Ip } from '@clarion/inet'
 import type { ClaimView, Configuration, ServiceKey, ServiceView } from '../facts.ts'
+import { isInRuns } from '../pools/free-addresses.ts'
 import { type PoolPosition, Pools } from '../pools/pools.ts'
 import type { Reserved } from '../reserve/reservations.ts'
 import { compareIps } from '../sorted.ts'
@@ -133,7 +134,9 @@ export class AddressRecords {
   #noteCooldown(ip: Ip): boolean {
     const record = this.at(ip)
     const before = this.inCooldown.get(ip)
-    this.inCooldown.note(ip, isOnlyInCooldown(record) ? record.claim : undefined, this.#positions.get(ip)?.pool)
+    const position = this.#positions.get(ip)
+    const isReserved = position !== undefined && isInRuns(position.block.reserved, position.offset)
+    this.inCooldown.note(ip, isOnlyInCooldown(record) ? record.claim : undefined, position?.pool, isReserved)
     return (before !== undefined) !== isOnlyInCooldown(record)
   }
 

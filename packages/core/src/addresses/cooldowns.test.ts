@@ -9,7 +9,9 @@ import { Store } from '../allocate/testing/store.ts'
 import { claim, pinned, pool, type ServiceFields, service } from '../allocate/testing/views.ts'
 import { DEFAULT_COOLDOWN } from '../config/pools.ts'
 import type { ClaimView, CooldownRule, PoolView } from '../facts.ts'
+import { poolCounters } from '../pools/pool.ts'
 import { quota, reservation } from '../reserve/testing/objects.ts'
+import { planAddresses } from './address-plan.ts'
 import { cooldownsToEnd } from './cooldowns.ts'
 import { rebuildAddressIndex } from './rebuild-index.ts'
 
@@ -179,19 +181,26 @@ test.each([
 
 describe('a reserved address', () => {
   const vip = reservation('vip', { addresses: ['198.51.100.0'], allow: [{ namespaces: ['shop'] }] })
-  test('gets no cooldown', () => {
-    const play = new Play([pool('p', [FOUR], { cooldown: STRICT })])
-    play.controller.useReservations([vip])
-    play.put({ name: 'x', askReservation: 'vip' }).gone('x')
-    expect(play.inCooldown).toEqual([])
+  const inTeamRange = (cooldown: CooldownRule) => {
+    const play = new Play([pool('p', ['198.51.100.0/29'], { cooldown })])
+    play.controller.useReservations([reservation('team', { addresses: [FOUR], autoBindNamespaces: ['shop'] })])
+    return play.put({ name: 'a' }, { name: 'b' }, { name: 'c' })
+  }
+  test('returns to its Service, and goes to another only if none is free, the oldest first and never strictly', () => {
+    const play = inTeamRange(STRICT).gone('c', 'a', 'b')
+    for (const name of ['b', 'x', 'y', 'z']) play.put({ name })
+    expect(all(play, 'b', 'x', 'y', 'z')).toEqual(['198.51.100.1', '198.51.100.3', '198.51.100.2', '198.51.100.0'])
   })
-  test('reserved during its cooldown, ends the cooldown, and its former Service does not get it without a request', () => {
+  test.each([REST, STRICT])('is not available to others during its cooldown (%j)', (cooldown) => {
+    const { index } = inTeamRange(cooldown).gone('a').controller
+    expect([...(index.pools?.all() ?? [])].map(poolCounters)).toMatchObject([{ assignedIPv4: 2n, availableIPv4: 4n }])
+    expect(planAddresses(index).pools[0]?.counts.get('ipv4')).toMatchObject({ reserved: 2n, 'cool-down': 0n })
+  })
+  test('reserved during its cooldown, is free for the reservation, and its former Service does not get it without a request', () => {
     const play = new Play([pool('p', [FOUR], { cooldown: STRICT })]).put({ name: 'x' }).gone('x')
     play.controller.useReservations([vip])
     play.put({ name: 'x' }, { name: 'y', askReservation: 'vip' })
     expect(all(play, 'x', 'y')).toEqual(['198.51.100.1', '198.51.100.0'])
-    play.gone('y').after(1)
-    expect(play.inCooldown).toEqual([])
   })
 })
 

@@ -42,7 +42,8 @@ export function pickAddress(
   const search = new PoolSearch(pool, family, request, index)
   const known = search.findOwn() ?? search.findShared('in-namespace')
   if (known !== undefined) return known
-  if (request.reservation !== undefined) return findLowestReserved(index, pool, family, request.reservation, request)
+  if (request.reservation !== undefined)
+    return search.findKeptForGroup('in-namespace') ?? findLowestReserved(index, pool, family, request.reservation, request)
 
   const limit = whyNoMore(pool.name, family, request.service, index)
   const unused = limit
@@ -78,11 +79,14 @@ class PoolSearch {
   /** Finds an address that the Service has, or else one that a Service of its name had. */
   findOwn(): Ip | undefined {
     const { service, reservation, own, inherited } = this.#request
-    const { constraints, pools } = this.#index
+    const { constraints, pools, inCooldown } = this.#index
     // Where reservations overlap, a Service keeps any address that its reservation lists, but gains only those that belong to it.
     const mayKeep = (ip: Ip) => reservation === undefined || reservationHas(reservation, ip)
-    const mayRegain = (ip: Ip) =>
-      reservation === undefined ? whyOfNode(ip, service, pools) === undefined : constraints.reserved.of(ip) === reservation
+    const mayRegain = (ip: Ip) => {
+      if (reservation !== undefined) return constraints.reserved.of(ip) === reservation
+      const isOfReservation = inCooldown.isOnlyReserved(ip) && !constraints.reserved.isKept(ip)
+      return whyOfNode(ip, service, pools) === undefined && !isOfReservation
+    }
     return own.find((ip) => this.#isInPool(ip) && mayKeep(ip)) ?? inherited.find((ip) => this.#isInPool(ip) && mayRegain(ip))
   }
 

@@ -90,22 +90,24 @@ export class Pool {
 
   /** Counts the addresses in use, without those in cooldown. */
   inUse(family: Family): number {
-    return this.#byFamily[family].taken - this.#byFamily[family].inCooldown
+    const { taken, inCooldown, reservedInCooldown } = this.#byFamily[family]
+    return taken - inCooldown - reservedInCooldown
   }
 
-  /** Counts the addresses that are taken only because they are in cooldown. */
+  /** Counts the unreserved addresses that are taken only because they are in cooldown. */
   inCooldown(family: Family): number {
     return this.#byFamily[family].inCooldown
   }
 
   /** Records that one more, or one fewer, of the taken addresses is in cooldown. */
-  countInCooldown(family: Family, more: 1 | -1): void {
-    this.#byFamily[family].inCooldown += more
+  countInCooldown(family: Family, more: 1 | -1, isReserved: boolean): void {
+    this.#byFamily[family][isReserved ? 'reservedInCooldown' : 'inCooldown'] += more
   }
 
   /** Counts the addresses that are reserved and not in use. */
   reservedUnused(family: Family): bigint {
-    return this.#byFamily[family].reservedUnused
+    const { reservedUnused, reservedInCooldown } = this.#byFamily[family]
+    return reservedUnused + BigInt(reservedInCooldown)
   }
 
   /** Marks an address as taken. It must have been free. The caller updates `leastRecentlyUsed` itself, here and in `release`. */
@@ -129,6 +131,7 @@ class FamilyState {
   /** The number of taken addresses, including the reserved ones and those in cooldown. */
   taken = 0
   inCooldown = 0
+  reservedInCooldown = 0
   reservedUnused = 0n
 
   constructor(view: PoolView, family: Family, reserved: Reserved) {
