@@ -179,6 +179,15 @@ test.each([
   ])
 })
 
+test('an address outside the pools, which may be another installation’s, gets a cooldown that runs out', () => {
+  const play = new Play([pool('p', [FOUR], { cooldown: REST })]).put({ name: 'x' }, { name: 'y' }).gone('x')
+  play.store.remove('shop/y')
+  play.controller.usePools([pool('dmz', ['203.0.113.0/30'])])
+  expect(play.after(1).inCooldown).toEqual(['198.51.100.0', '198.51.100.1'])
+  expect(play.after(REST.ms).inCooldown).toEqual(['198.51.100.1'])
+  expect(play.after(DEFAULT_COOLDOWN.ms).inCooldown).toEqual([])
+})
+
 describe('a reserved address', () => {
   const vip = reservation('vip', { addresses: ['198.51.100.0'], allow: [{ namespaces: ['shop'] }] })
   const inTeamRange = (cooldown: CooldownRule) => {
