@@ -17,6 +17,10 @@ export function followChanges(deps: LoopContext & LoopDeps): (changes: readonly 
         loop.noteClaim(change.address)
         completion.note(change.address)
         break
+      case 'declines':
+      case 'announced':
+        loop.noteLan()
+        break
       case 'namespace':
         loop.noteNamespace(change.name)
         break

@@ -2,7 +2,7 @@
 import type { Ip } from '@clarion/inet'
 import type { ClaimView, Configuration, Labels, ServiceKey, ServiceView } from '../facts.ts'
 import type { QuotaView, ReservationView } from '../reserve/objects.ts'
-import { AddressIndex } from './address-index.ts'
+import { AddressIndex, type LanReports } from './address-index.ts'
 
 export interface AddressFacts {
   /** The Services by namespace/name. Those that are no LoadBalancer of `lbClass` are ignored. */
@@ -13,6 +13,9 @@ export interface AddressFacts {
   /** The reservations by name. Undefined means that there are none. */
   readonly reservations?: ReadonlyMap<string, ReservationView> | undefined
   readonly quotas?: ReadonlyMap<string, QuotaView> | undefined
+  /** The speakers' reports. Only the controller passes them, so no prediction replaces a declined address. */
+  readonly declines?: LanReports['declines'] | undefined
+  readonly announced?: LanReports['announced'] | undefined
   /** The configuration in force. Undefined until a valid one was read. */
   readonly config: Configuration | undefined
   /** The flag --lb-class. Undefined selects the Services without a class. */
@@ -24,6 +27,7 @@ export interface AddressFacts {
 /** Builds the same index that the watch events of these objects would lead to, before any Service is planned. */
 export function rebuildAddressIndex(facts: AddressFacts): AddressIndex {
   const index = new AddressIndex(facts.lbClass, { assumesSync: facts.assumesSync === true })
+  index.lan = { declines: facts.declines ?? new Map(), announced: facts.announced ?? new Map() }
   index.useReservations(facts.reservations?.values() ?? [])
   index.useQuotas(facts.quotas?.values() ?? [])
   index.usePools(facts.config)

@@ -178,7 +178,7 @@ function takeFree(poolName: string, family: Family, count: number, mustSkip: (ip
   return { chosen, missing: chosen.length < count ? 'PoolExhausted' : undefined }
 }
 
-/** Takes a free address, or else the oldest one in cooldown, or else one that is probably taken. Services use the same order. */
+/** Takes a free address, or else the oldest one in cooldown, or else one that is probably taken or was declined. Services use the same order. */
 function takeNext(pool: Pool, family: Family, { index, pools, adopted, taken }: Round): Ip | undefined {
   const free = pool.lowestFree(family)
   const isOpen = (ip: Ip) =>
@@ -191,7 +191,11 @@ function takeNext(pool: Pool, family: Family, { index, pools, adopted, taken }: 
   }
   const ip = free ?? pool.lowestUsedByCluster(family)
   const position = ip && pools.find(ip)
-  if (ip === undefined || position === undefined) return undefined
+  if (ip === undefined || position === undefined) {
+    const declined = index.inCooldown.findOldestDeclined(pool, family, isOpen)
+    if (declined !== undefined) adopted.add(declined)
+    return declined
+  }
   position.pool.take(position.block, position.offset)
   taken.set(ip, position)
   return ip

@@ -25,8 +25,9 @@ import { reservationHas } from '../reserve/reservations.ts'
  * - `shared-too` adds those that Services of another namespace offer to share. Keys such as `true` or `default` match by chance, and the
  *   two teams could then take ports, and so the address, from each other.
  * - `all` adds those that are probably taken: a router's, the ends of the nodes' subnet, and those of pods, cluster IPs or externalIPs.
+ * - `declined-too` adds those for which another machine has answered.
  */
-export type Supply = 'unused' | 'shared-too' | 'all'
+export type Supply = 'unused' | 'shared-too' | 'all' | 'declined-too'
 
 /**
  * Returns the best address of one family in one pool. The result is undefined if the pool has none, and a refusal if something else keeps
@@ -55,8 +56,9 @@ export function pickAddress(
   const shared = supply === 'unused' ? undefined : (search.findShared('anywhere') ?? search.findKeptForGroup('anywhere'))
   if (shared !== undefined) return shared
   if (awaited !== undefined) return awaited
-  const probablyTaken = supply === 'all' ? pool.lowestUsedByCluster(family) : undefined
-  return probablyTaken ?? search.whyStrictCooldown()
+  const probablyTaken = supply === 'all' || supply === 'declined-too' ? pool.lowestUsedByCluster(family) : undefined
+  const declined = supply === 'declined-too' ? search.findDeclined() : undefined
+  return probablyTaken ?? declined ?? search.whyStrictCooldown()
 }
 
 /** Whether only Services of the asking Service's namespace count as partners for sharing. */
@@ -128,6 +130,10 @@ class PoolSearch {
     const isCandidate = (ip: Ip) => this.#isStrict || this.#mayEndCooldown(ip)
     const oldest = this.#index.inCooldown.findOldest(this.#pool.name, this.#family, isCandidate)
     return oldest !== undefined && this.#mayEndCooldown(oldest) ? oldest : undefined
+  }
+
+  findDeclined(): Ip | undefined {
+    return this.#index.inCooldown.findOldestDeclined(this.#pool, this.#family, (ip) => this.#mayEndCooldown(ip))
   }
 
   whyStrictCooldown(): Refusal | undefined {

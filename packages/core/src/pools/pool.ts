@@ -90,24 +90,24 @@ export class Pool {
 
   /** Counts the addresses in use, without those in cooldown. */
   inUse(family: Family): number {
-    const { taken, inCooldown, reservedInCooldown } = this.#byFamily[family]
-    return taken - inCooldown - reservedInCooldown
+    const { taken, inCooldown } = this.#byFamily[family]
+    return taken - inCooldown.ordinary - inCooldown.reserved - inCooldown.declined
   }
 
-  /** Counts the unreserved addresses that are taken only because they are in cooldown. */
+  /** Counts the addresses that are taken only because they are in an ordinary cooldown. */
   inCooldown(family: Family): number {
-    return this.#byFamily[family].inCooldown
+    return this.#byFamily[family].inCooldown.ordinary
   }
 
   /** Records that one more, or one fewer, of the taken addresses is in cooldown. */
-  countInCooldown(family: Family, more: 1 | -1, isReserved: boolean): void {
-    this.#byFamily[family][isReserved ? 'reservedInCooldown' : 'inCooldown'] += more
+  countInCooldown(family: Family, more: 1 | -1, kind: CooldownKind): void {
+    this.#byFamily[family].inCooldown[kind] += more
   }
 
   /** Counts the addresses that are reserved and not in use. */
   reservedUnused(family: Family): bigint {
-    const { reservedUnused, reservedInCooldown } = this.#byFamily[family]
-    return reservedUnused + BigInt(reservedInCooldown)
+    const { reservedUnused, inCooldown } = this.#byFamily[family]
+    return reservedUnused + BigInt(inCooldown.reserved)
   }
 
   /** Marks an address as taken. It must have been free. The caller updates `leastRecentlyUsed` itself, here and in `release`. */
@@ -121,6 +121,9 @@ export class Pool {
   }
 }
 
+/** Only an `ordinary` cooldown can be strict. A `declined` address is one that another machine has. */
+export type CooldownKind = 'ordinary' | 'reserved' | 'declined'
+
 class FamilyState {
   readonly blocks: readonly Block[]
   /** The free addresses that are neither reserved nor used by the cluster. */
@@ -130,8 +133,7 @@ class FamilyState {
   readonly leastRecentlyUsed: LeastRecentlyUsed | undefined
   /** The number of taken addresses, including the reserved ones and those in cooldown. */
   taken = 0
-  inCooldown = 0
-  reservedInCooldown = 0
+  readonly inCooldown: Record<CooldownKind, number> = { ordinary: 0, reserved: 0, declined: 0 }
   reservedUnused = 0n
 
   constructor(view: PoolView, family: Family, reserved: Reserved) {

@@ -3,7 +3,7 @@ import type { ClusterFacts } from '@clarion/cluster'
 import { DONE } from '@clarion/cluster'
 import type { Outcome } from '@clarion/core'
 import { type ClaimView, isOurs, OUR_CONDITIONS, type ServiceView } from '@clarion/core'
-import { BACKUP, claimName, isWrittenByUs, pathOf, RELEASED_AT, servicePath, textAt } from '@clarion/kinds'
+import { BACKUP, claimName, isWrittenByUs, NEW_IPS, pathOf, RELEASED_AT, servicePath, textAt } from '@clarion/kinds'
 import type { ApiClient } from '../client/client.ts'
 import { noAnswer, outcomeOf } from '../client/failure.ts'
 import { readObjects } from '../facts/read-objects.ts'
@@ -35,9 +35,9 @@ export function leftBehind(
   }
 }
 
-/** Removes our conditions and the annotations RELEASED_AT and BACKUP from a Service. Its addresses and other annotations stay. */
+/** Removes our conditions and the annotations RELEASED_AT, BACKUP and NEW_IPS from a Service. Its addresses and other annotations stay. */
 export async function cleanService(client: Pick<ApiClient, 'request'>, { key, uid }: ServiceView): Promise<Outcome> {
-  const metadata = { uid, annotations: { [RELEASED_AT]: null, [BACKUP]: null } }
+  const metadata = { uid, annotations: { [RELEASED_AT]: null, [BACKUP]: null, [NEW_IPS]: null } }
   const body = { metadata, status: { conditions: OUR_CONDITIONS.map((type) => ({ type, $patch: 'delete' })) } }
   const answer = await client.request({ method: 'PATCH', path: `${servicePath(key)}/status`, patch: 'strategic', body })
   return answer.ok || answer.status === 404 ? DONE : outcomeOf(answer)
