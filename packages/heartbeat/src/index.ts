@@ -6,4 +6,5 @@
  * design. This package imports neither gossip nor Kubernetes: the caller passes in the candidates and the gossip members.
  */
 export * from './rules/index.ts'
+export type { NewAddress } from './rules/lan/new-addresses.ts'
 export * from './wire/index.ts'

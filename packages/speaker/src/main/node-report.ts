@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { Effect, WriteConfigurationState } from '@clarion/core'
 
-type Fields = Pick<WriteConfigurationState, 'sessions' | 'unanswered' | 'lostNodes' | 'lacksGossipSecret'>
+type Fields = Pick<WriteConfigurationState, 'sessions' | 'unanswered' | 'declines' | 'lostNodes' | 'lacksGossipSecret'>
 
 export class NodeReport {
   readonly #perform: (effect: Effect) => Promise<void>

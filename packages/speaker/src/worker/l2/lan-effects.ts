@@ -46,6 +46,8 @@ export function performLanEffect(effect: Exclude<LanEffect, { readonly do: 'prob
     const { address, machine, policy } = effect
     const named = machine && { mac: machine.mac, link: links.nameOf(machine.link), ...(machine.node && { node: machine.node }) }
     report({ type: 'conflict', address, machine: named, policy })
+  } else if (effect.do === 'report-declined') {
+    report({ type: 'declined', address: effect.address, macs: effect.macs })
   } else if (effect.do === 'report-proxy') {
     report({ type: 'arp-proxy', mac: effect.mac, link: links.nameOf(effect.link), addresses: effect.addresses })
   } else {

@@ -21,7 +21,7 @@ export interface EffectDeps extends LanEffectDeps {
   readonly links: Links
   readonly lifecycle: Pick<Lifecycle, 'dialIfAlone'>
   /** Undefined if heartbeats are off. MetalLB's gossip election then decides every address. */
-  readonly heartbeats: Pick<Heartbeats, 'timing' | 'perform' | 'drain'> | undefined
+  readonly heartbeats: Pick<Heartbeats, 'timing' | 'perform' | 'drain' | 'gatewayMacOn'> | undefined
   /** Called when this node takes an address on a link, or gives it up. */
   readonly onStep: (address: Ip, cause: Cause) => void
   /** Called when it may have changed who answers for an address. It comes after all `onStep` calls of the same event. */
