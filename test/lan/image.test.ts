@@ -5,6 +5,7 @@ import { chmodSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, s
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
+import { electionOrder } from '@clarion/lab/cluster/election'
 import { clusterManifests, NAMESPACE, SPEAKER_LABELS, WEB } from '@clarion/lab/cluster/manifests'
 import { type Container, removeContainersLeftBy, startContainer, whyNoContainers } from '@clarion/lab/containers/container'
 import { defaultSeccomp } from '@clarion/lab/containers/seccomp'
@@ -183,7 +184,8 @@ describe('the image', { skip: whyNoLan() ?? whyNoContainers() ?? false, timeout:
 
   test('the speakers answer with only NET_RAW', async () => {
     watch = await watchArp(lan.watcher, [web], 20, lifetime)
-    for (const node of lan.nodes) {
+    // In another order, the address would move some seconds after the second speaker's start.
+    for (const node of electionOrder(lan, web)) {
       const joined = await startSpeaker(node)
       console.log(`  speaker ${node.name}: joined ${Math.round(joined)} ms after runc was started`)
     }
