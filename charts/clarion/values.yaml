@@ -402,6 +402,8 @@ markPodsOfLostNodes:
   enabled: false
   # The namespaces in which the controller may mark pods. They must exist, and an empty list means all.
   namespaces: []
+  # Also mark the pods of ClusterIP Services in these namespaces, such as the applications behind an ingress. They count as listed in `namespaces`.
+  clusterIPNamespaces: []
 
 netbox:
   # Only in Clarion. The URL of your NetBox. With it a CronJob runs `clarion netbox`, with the controller's image, user, node selector and tolerations.

@@ -107,6 +107,7 @@ export class MarkJudge {
     return new Marker({
       lbClass: undefined,
       namespaces: [],
+      clusterIpNamespaces: [],
       clock,
       metrics,
       log: simLog(node, clock.now, ({ msg, fields }) => trace?.(node, `controller: ${msg} ${JSON.stringify(fields)}`)),
@@ -146,6 +147,7 @@ export class MarkJudge {
     return {
       reports: this.#reports,
       nodes: new Map(),
+      applicationServices: new Map(),
       speakers: new Map(withPod.map((node) => [node, { node, ip: ipOf(gossipAddress(facts, node)) }])),
       services: new Map(
         services.map(({ key, isLocal }) => [

@@ -68,6 +68,7 @@ function startMarker({ api, facts: { services }, nodes, clock }: Simulation, met
       isReady: !marked.has(node),
     }))
     return {
+      applicationServices: new Map(),
       reports: new Map(NODES.map((node) => [node, reportOf(node)])),
       speakers: new Map(Array.from(nodes, ([node, { ip }]) => [node, { node, ip }])),
       nodes: new Map(),
@@ -83,6 +84,7 @@ function startMarker({ api, facts: { services }, nodes, clock }: Simulation, met
   return new Marker({
     lbClass: undefined,
     namespaces: [],
+    clusterIpNamespaces: [],
     clock,
     metrics,
     log: simLog('controller', clock.now, () => {}),

@@ -271,6 +271,7 @@ networkpolicies:
 markPodsOfLostNodes:
   enabled: false
   namespaces: []
+  clusterIPNamespaces: []
 netbox:
   url: ""
   tokenSecret: ""
@@ -541,6 +542,7 @@ networkpolicies:
 markPodsOfLostNodes:
   enabled:
   namespaces:
+  clusterIPNamespaces:
 netbox:
   url:
   tokenSecret:

@@ -43,6 +43,9 @@ networkpolicies.defaultDeny has no effect without networkpolicies.enabled.
 {{- if and .Values.markPodsOfLostNodes.namespaces (not .Values.markPodsOfLostNodes.enabled) }}
 markPodsOfLostNodes.namespaces has no effect without markPodsOfLostNodes.enabled.
 {{- end }}
+{{- if and .Values.markPodsOfLostNodes.clusterIPNamespaces (not .Values.markPodsOfLostNodes.enabled) }}
+markPodsOfLostNodes.clusterIPNamespaces has no effect without markPodsOfLostNodes.enabled.
+{{- end }}
 {{- if eq (int .Values.prometheus.metricsPort) 7472 }}
 prometheus.metricsPort: port 7472 serves HTTPS and needs a token. Scrape jobs for the plain HTTP of MetalLB 0.15 read nothing.
 {{- end }}

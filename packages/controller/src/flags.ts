@@ -5,6 +5,7 @@ import {
   COMMON_FLAGS,
   checkFlagCombination,
   type Flag,
+  FlagRefused,
   integer,
   oneOf,
   type ParsedValues,
@@ -13,6 +14,14 @@ import {
   type ValuesOf,
 } from '@clarion/program'
 import { AUTHORITY_LIFE_MS, LEAF_LIFE_MS } from './certificates/rules/next-step.ts'
+
+/** Each name gets a watch, so a misspelt one must not become part of a request's path. */
+function namespaceList(value: string): readonly string[] {
+  const names = new Set(value.split(',').flatMap((name) => name.trim() || []))
+  const invalid = names.values().find((name) => !/^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/.test(name))
+  if (invalid !== undefined) throw new FlagRefused(`must list namespaces, and "${invalid}" is no name of one`)
+  return [...names]
+}
 
 export const CONTROLLER_FLAGS = {
   ...COMMON_FLAGS,
@@ -43,6 +52,13 @@ export const CONTROLLER_FLAGS = {
     default: [],
     parse: (names) => names.split(',').flatMap((name) => name.trim() || []),
     about: 'namespaces in which pods are marked, separated by commas; empty: all',
+  } as Flag<readonly string[]>,
+  'mark-cluster-ip-pods-in': {
+    needs: 'mark-pods-of-lost-nodes',
+    env: 'CLARION_MARK_CLUSTER_IP_PODS_IN',
+    default: [],
+    parse: namespaceList,
+    about: 'namespaces in which the pods of ClusterIP Services are marked too, separated by commas; empty: none',
   } as Flag<readonly string[]>,
   'webhook-mode': {
     default: 'enabled',

@@ -10,6 +10,7 @@ const flag: PlainObject = { type: 'boolean' }
 const port: PlainObject = { type: 'integer', minimum: 1, maximum: 65_535 }
 const count: PlainObject = { type: 'integer', minimum: 0 }
 const texts: PlainObject = { type: 'object', additionalProperties: text }
+const namespaceNames: PlainObject = { type: 'array', items: { ...text, pattern: '^[a-z0-9-]+$' } }
 const oneOf = (...words: readonly string[]): PlainObject => ({ enum: words })
 const orNull = (schema: PlainObject): PlainObject => ({ anyOf: [schema, { type: 'null' }] })
 const fields = (properties: PlainObject): PlainObject => ({ type: 'object', properties })
@@ -163,7 +164,7 @@ export function valuesSchema(crds: readonly PlainObject[]): PlainObject {
       }),
       crds: fields({ enabled: flag, clarion: flag, validationFailurePolicy: oneOf('Fail', 'Ignore') }),
       networkpolicies: fields({ enabled: flag, defaultDeny: flag, apiPort: port }),
-      markPodsOfLostNodes: fields({ enabled: flag, namespaces: { type: 'array', items: { ...text, pattern: '^[a-z0-9-]+$' } } }),
+      markPodsOfLostNodes: fields({ enabled: flag, namespaces: namespaceNames, clusterIPNamespaces: namespaceNames }),
       netbox: fields({
         url: text,
         tokenSecret: text,

@@ -112,6 +112,9 @@ const SPARED: Readonly<Record<Spared, string>> = {
   FactsStale: 'One of the controller’s watches is broken.',
   LastEndpoint: 'Some Service would lose its last ready endpoint. This spares the primary of a database.',
   NamespaceNotListed: 'The pod is outside `markPodsOfLostNodes.namespaces`.',
+  UnsuitableService:
+    'The pod is behind none of Clarion’s Services, and one of its Services is headless, publishes unready addresses, or has `internalTrafficPolicy: Local`.',
+  TooManyWrites: 'The controller has tried 500 marks for this node within ten minutes.',
   WorkloadUpdating: 'The pod’s DaemonSet or StatefulSet is in a rolling update, in which Kubernetes could delete a marked pod.',
   WorkloadsUnread: 'The controller could not list the DaemonSets and StatefulSets of the pod’s namespace. It tries again.',
   WriteFailed: 'The API server did not accept the change. The controller tries again.',

@@ -43,13 +43,18 @@ export async function makeSlice(
   service: string,
   endpoints: readonly PlainObject[],
   labels: PlainObject = {},
+  namespace = 'default',
 ): Promise<void> {
   const metadata = { name: service, labels: { 'kubernetes.io/service-name': service, ...labels } }
-  await admin('POST', '/apis/discovery.k8s.io/v1/namespaces/default/endpointslices', { metadata, addressType: 'IPv4', endpoints })
+  await admin('POST', `/apis/discovery.k8s.io/v1/namespaces/${namespace}/endpointslices`, {
+    metadata,
+    addressType: 'IPv4',
+    endpoints,
+  })
 }
 
-export async function listMarked({ admin }: ApiServerLane): Promise<readonly (string | undefined)[]> {
+export async function listMarked({ admin }: ApiServerLane, namespace?: string): Promise<readonly (string | undefined)[]> {
   const isMark = ({ type, status, reason }: PlainObject) => type === 'Ready' && status === 'False' && reason === 'ClarionNodeLost'
-  const pods = listOf(await admin('GET', podsAt()))
+  const pods = listOf(await admin('GET', podsAt(namespace)))
   return pods.filter((pod) => conditionsOf(pod).some(isMark)).map((pod) => textAt(pod, 'metadata', 'name'))
 }

@@ -11,7 +11,7 @@ import { type Faults, faultsOf } from '@clarion/lab/network/faults'
 import { whyNoLan } from '@clarion/lab/network/lane'
 import { buildLan, type Host, type Lan } from '@clarion/lab/network/topology'
 import { readLostNodes } from '../../../packages/kinds/src/metallb/configuration-state.ts'
-import { mergePatch, textAt } from '../../../packages/kinds/src/plain.ts'
+import { mergePatch, type PlainObject, textAt } from '../../../packages/kinds/src/plain.ts'
 import { whyNoKubectl } from '../kubernetes/kubectl.ts'
 import { eventually, MERGE, refusedRequests } from '../support/lane.ts'
 import { makeNode } from '../support/nodes.ts'
@@ -54,6 +54,17 @@ describe('early marking', { skip: whyNoLan() ?? whyNoKubectl() ?? false, timeout
     return stage.lane.admin('PATCH', `${STATES_AT}/speaker-${node}/status`, { status: { conditions: [report] } }, MERGE)
   }
 
+  /** Makes a ClusterIP Service with the pod NAME-1 on n1, and NAME-3 on n3. */
+  async function makeApplication(namespace: string, name: string, spec: PlainObject = {}): Promise<void> {
+    const { lane } = stage
+    await lane.admin('POST', `/api/v1/namespaces/${namespace}/services`, {
+      metadata: { name },
+      spec: { ports: [{ port: 80 }], ...spec },
+    })
+    const pods = await Promise.all([1, 3].map((n) => makeBackend(lane, `${name}-${n}`, `n${n}`, namespace)))
+    await makeSlice(lane, name, pods, {}, namespace)
+  }
+
   async function awaitCalm(): Promise<void> {
     for (const node of lan.nodes) {
       await eventually(`${node.name} hears both others`, async () => {
@@ -75,7 +86,8 @@ describe('early marking', { skip: whyNoLan() ?? whyNoKubectl() ?? false, timeout
     stage = await openStage(['192.0.2.128/25'])
     const { lane, lifetime, programs } = stage
     const { server } = lane
-    applyObjects(lane, await renderMarking(stage, ['default']))
+    for (const name of ['shop', 'blog']) await lane.admin('POST', '/api/v1/namespaces', { metadata: { name } })
+    applyObjects(lane, await renderMarking(stage, ['default', 'shop']))
     lan = buildLan({ prefix: 'clarion-mark', nodes: 3, lifetime })
     faults = faultsOf(lan)
     n3 = lan.node('n3')
@@ -86,6 +98,15 @@ describe('early marking', { skip: whyNoLan() ?? whyNoKubectl() ?? false, timeout
     await stage.makeService('web')
     await makeSlice(lane, 'web', [...web, primary, replaced])
     await makeSlice(lane, 'writes', [primary], { 'service.kubernetes.io/headless': '' })
+    await makeApplication('shop', 'plain')
+    await makeApplication('shop', 'headless', { clusterIP: 'None' })
+    await makeApplication('shop', 'published', { publishNotReadyAddresses: true })
+    await makeApplication('shop', 'node-local', { internalTrafficPolicy: 'Local' })
+    await makeApplication('shop', 'updating')
+    await makeApplication('blog', 'unlisted')
+    const template = { metadata: { labels: { app: 'updating' } }, spec: { containers: [{ name: 'app', image: 'none' }] } }
+    const updating = { metadata: { name: 'updating' }, spec: { selector: { matchLabels: template.metadata.labels }, template } }
+    await lane.admin('POST', '/apis/apps/v1/namespaces/shop/statefulsets', updating)
 
     await makeReachable(Number(new URL(server.url).port), [...lan.nodes, lan.client], join(server.folder, 'reach'), lifetime)
     const args = [
@@ -95,6 +116,7 @@ describe('early marking', { skip: whyNoLan() ?? whyNoKubectl() ?? false, timeout
       NAMESPACE,
       '--webhook-mode=disabled',
       '--mark-pods-of-lost-nodes',
+      '--mark-cluster-ip-pods-in=shop',
     ]
     controller = start(
       { name: 'controller', host: lan.client, ...nodeProgram(CONTROLLER, [...args, '--ml-secret-name=memberlist']) },
@@ -119,6 +141,15 @@ describe('early marking', { skip: whyNoLan() ?? whyNoKubectl() ?? false, timeout
     await stage.told('web-n3', 'ClarionNodeLost', 'The speakers of n1, n2 do not hear node n3')
     await stage.stateSays('speaker-n1', 'Valid', /^$/)
     assert.deepEqual(await listMarked(stage.lane), ['web-n3'])
+  })
+
+  test('marks the pod of a plain ClusterIP Service too, but only in the listed namespace, and not during an update', async () => {
+    await awaitLog({ msg: 'pod marked as not ready', pod: 'shop/plain-3' }, 0)
+    for (const name of ['headless', 'published', 'node-local'])
+      await awaitLog({ pod: `shop/${name}-3`, reason: 'UnsuitableService' }, 0)
+    await awaitLog({ pod: 'shop/updating-3', reason: 'WorkloadUpdating' }, 0)
+    assert.deepEqual(await listMarked(stage.lane, 'shop'), ['plain-3'])
+    assert.ok(!controller.log.lines.some(({ text }) => text.includes('blog')))
   })
 
   test('marks again at the second death, although the ConfigurationStates of the reporters are missing', async () => {

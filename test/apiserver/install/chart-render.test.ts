@@ -85,6 +85,18 @@ describe('the chart', { skip: whyNoKubectl() ?? false, timeout: 240_000 }, () =>
     assert.doesNotMatch(JSON.stringify(objects), /helm\.sh\/hook/)
   })
 
+  test('binds the permission to mark in the namespaces of applications too, and nowhere else', async () => {
+    const listBound = (objects: readonly PlainObject[]) =>
+      objects
+        .filter((object) => textAt(object, 'roleRef', 'name')?.endsWith('-mark-pods'))
+        .map((object) => textAt(object, 'metadata', 'namespace') ?? 'all')
+    const marking = { enabled: true, clusterIPNamespaces: ['b', 'c'] }
+    const objects = await render({ markPodsOfLostNodes: { ...marking, namespaces: ['a', 'b'] } })
+    assert.deepEqual(listBound(objects), ['a', 'b', 'c'])
+    assert.partialDeepStrictEqual(readFlags(findKind(objects, 'Deployment')), { 'mark-cluster-ip-pods-in': ['b', 'c'] })
+    assert.deepEqual(listBound(await render({ markPodsOfLostNodes: marking })), ['all'])
+  })
+
   test('with the example for production has all that early marking needs, and stand-ins', async () => {
     const own = { markPodsOfLostNodes: { namespaces: ['a', 'b'] }, speaker: { memberlist: { mlBindPort: 7000 } } }
     const objects = await render(own, ['--values', `${CHART}/values-production.yaml`])

@@ -247,5 +247,10 @@ export const WARNED_VALUES: readonly (readonly [what: string, values: PlainObjec
   ],
   ['BGP that is turned off', { bgp: { ignore: true }, bgpPeers: PEERS }, 'connect to no BGPPeer'],
   ['namespaces for marking alone', { markPodsOfLostNodes: { namespaces: ['shop'] } }, 'namespaces has no effect'],
+  [
+    'applications for marking alone',
+    { markPodsOfLostNodes: { clusterIPNamespaces: ['shop'] } },
+    'clusterIPNamespaces has no effect',
+  ],
   ['defaultDeny alone', { networkpolicies: { defaultDeny: true } }, 'defaultDeny has no effect'],
 ]

@@ -24,16 +24,19 @@ const DEATH = {
   inRepair: [] as readonly string[],
   workloads: { workloads: [] } as WorkloadList,
   readMs: 0,
+  podsPerNode: 1,
   isStale: false,
   outcome: DONE,
 }
 
-function factsOf({ reports, unready, leaving, speakers, notReady, inRepair, isStale }: typeof DEATH): MarkingFacts {
-  const backends = NODES.map((node) => ({
-    node,
-    pod: { namespace: 'shop', name: node, uid: node },
-    isReady: !unready.includes(node),
-  }))
+function factsOf({ reports, unready, leaving, speakers, notReady, inRepair, isStale, podsPerNode }: typeof DEATH): MarkingFacts {
+  const backends = NODES.flatMap((node) =>
+    Array.from({ length: node === 'n3' ? podsPerNode : 1 }, (_, i) => ({
+      node,
+      pod: { namespace: 'shop', name: node, uid: `${node} ${i}` },
+      isReady: !unready.includes(node),
+    })),
+  )
   return {
     reports: new Map(Object.entries(reports)),
     speakers: new Map(
@@ -41,6 +44,7 @@ function factsOf({ reports, unready, leaving, speakers, notReady, inRepair, isSt
     ),
     nodes: new Map([['n3', { notReady }], ...inRepair.map((node) => [node, { notReady: true }] as const)]),
     services: new Map([['shop/web', WEB]]),
+    applicationServices: new Map(),
     slices: new Map([['web', { service: 'shop/web', ports: ['IPv4/'], backends }]]),
     isStale,
   }
@@ -58,6 +62,7 @@ async function begin(namespaces: readonly string[] = [], answers: typeof DEATH.a
   const marker = new Marker({
     lbClass: undefined,
     namespaces,
+    clusterIpNamespaces: [],
     clock,
     metrics,
     log: { debug: note, info: note, warn: note, error: note },
@@ -221,6 +226,14 @@ test('a controller that stops during the probes marks nothing', async () => {
   await play(400)
   marker.stop()
   expect(await play(5_000)).toEqual([])
+})
+
+test('a node gets at most 500 writes in ten minutes', async () => {
+  const { play, seen } = await begin()
+  expect(await play(60_000, { outcome: refuse('Unavailable', 'away'), podsPerNode: 110 })).toHaveLength(500)
+  expect(new Set(seen.reasons)).toEqual(new Set(['WriteFailed', 'TooManyWrites']))
+  expect(await play(540_000, { outcome: DONE })).toEqual([])
+  expect(await play(3_000)).toHaveLength(110)
 })
 
 test('a failed write is repeated after the next probes', async () => {

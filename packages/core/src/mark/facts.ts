@@ -8,10 +8,21 @@ export interface MarkingFacts {
   readonly speakers: ReadonlyMap<string, Pick<SpeakerPodView, 'node' | 'ip' | 'gossipPort'> & { readonly state?: string }>
   readonly nodes: ReadonlyMap<string, Pick<NodeView, 'notReady'>>
   readonly services: ReadonlyMap<ServiceKey, Pick<ServiceView, 'isLoadBalancer' | 'loadBalancerClass' | 'onlyLocalEndpoints'>>
+  /** The Services of every type in the scope's `clusterIpNamespaces`. A namespace whose watch is broken has none. */
+  readonly applicationServices: Pick<ReadonlyMap<ServiceKey, ApplicationService>, 'get'>
   /** The EndpointSlices of all Services, whatever their type. */
   readonly slices: ReadonlyMap<string, BackendSlice>
   /** A watch is broken, so a Service may have fewer endpoints than it seems. */
   readonly isStale: boolean
+}
+
+export interface ApplicationService {
+  readonly isClusterIp: boolean
+  /**
+   * Any ready pod can serve any client. That is not so if the Service is headless, publishes unready addresses, or has
+   * internalTrafficPolicy Local: its clients then need one certain pod, and a wrong mark could take it from them.
+   */
+  readonly hasInterchangeablePods: boolean
 }
 
 /** An EndpointSlice with its pods. */

@@ -11,6 +11,7 @@ import {
   spareUpdating,
   stoppedSpeakers,
 } from '@clarion/core'
+import type { InstalledProgram } from '../cluster/installation.ts'
 import { readSwitch, type Site, sendsHeartbeats } from './site.ts'
 
 const MIN_SPEAKERS = 3
@@ -54,7 +55,7 @@ export function findMarkingObstacle(site: Site, service: ServiceView, dead: stri
   if (connection.facts.blockedNodes?.includes(dead))
     return { why: 'the controller cannot probe that node', remedy: 'let the controller’s pods reach TCP port 7946 of all nodes' }
 
-  const namespaces = (survivor.flags.get('mark-pods-in') ?? '').split(',').flatMap((name) => name.trim() || [])
+  const namespaces = listMarkedNamespaces(survivor)
   const cacheKey = `${service.namespace} ${dead}`
   const choicesByService = site.markedPods.get(cacheKey) ?? choosePodsByService(site, service.namespace, dead, namespaces)
   site.markedPods.set(cacheKey, choicesByService)
@@ -73,6 +74,14 @@ export function findMarkingObstacle(site: Site, service: ServiceView, dead: stri
   return sparedPod && { why: `marking pods NotReady spares ${sparedPod.pod.name}, the last pod of a Service` }
 }
 
+/** Returns the namespaces in which the controller marks pods. An empty list means all. */
+function listMarkedNamespaces({ flags, env }: InstalledProgram): readonly string[] {
+  const split = (names = '') => names.split(',').flatMap((name) => name.trim() || [])
+  const listed = split(flags.get('mark-pods-in'))
+  const withApplications = split(flags.get('mark-cluster-ip-pods-in') ?? env.get('CLARION_MARK_CLUSTER_IP_PODS_IN'))
+  return listed.length === 0 ? [] : [...listed, ...withApplications]
+}
+
 /** Returns the nodes that the speakers report as lost already, because the node or its speaker is down. */
 function listSilentSpeakers({ connection: { facts } }: Site): ReadonlySet<string> {
   const withSpeaker = facts.speakers.values().map(({ node }) => node)
@@ -89,9 +98,10 @@ function choosePodsByService(
   const slices = backends.slices.get(namespace) ?? []
   const { services, nodes, speakers } = connection.facts
   const byIndex = new Map(slices.map((slice, i) => [`${i}`, slice]))
-  const facts = { services, nodes, speakers, reports: new Map(), slices: byIndex, isStale: false }
+  // The pods of a LoadBalancer Service are chosen alike whether or not its namespace's ClusterIP Services are covered.
+  const facts = { services, applicationServices: new Map(), nodes, speakers, reports: new Map(), slices: byIndex, isStale: false }
   const workloads = backends.workloads && (backends.workloads.get(namespace) ?? [])
-  const choices = choosePods(dead, new Set([dead]), facts, { lbClass, namespaces }).map((choice) =>
+  const choices = choosePods(dead, new Set([dead]), facts, { lbClass, namespaces, clusterIpNamespaces: [] }).map((choice) =>
     spareUpdating(choice, workloads),
   )
   const byUid = new Map(choices.map((choice) => [choice.pod.uid, choice]))

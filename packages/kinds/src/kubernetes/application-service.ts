@@ -1,0 +1,22 @@
+import type { MarkingFacts } from '@clarion/core'
+import * as z from 'zod'
+
+export type ApplicationService = NonNullable<ReturnType<MarkingFacts['applicationServices']['get']>>
+
+const applicationServiceSchema = z.object({
+  spec: z.object({
+    type: z.string().default('ClusterIP'),
+    clusterIP: z.string().optional(),
+    publishNotReadyAddresses: z.boolean().default(false),
+    internalTrafficPolicy: z.string().optional(),
+  }),
+})
+
+/** Parses a Service of any type for early marking, in a namespace whose ClusterIP Services are covered. */
+export function readApplicationService(object: unknown): { readonly view: ApplicationService } | { readonly invalid: string } {
+  const { data, error } = applicationServiceSchema.safeParse(object)
+  if (data === undefined) return { invalid: z.prettifyError(error) }
+  const { type, clusterIP, publishNotReadyAddresses, internalTrafficPolicy } = data.spec
+  const picksItsPods = clusterIP === 'None' || publishNotReadyAddresses || internalTrafficPolicy === 'Local'
+  return { view: { isClusterIp: type === 'ClusterIP', hasInterchangeablePods: !picksItsPods } }
+}
