@@ -1,6 +1,6 @@
 /**
- * `npm run bench -- connections [SUBJECT…] [EVENT…|upkeep|week|deaths] [--runs 3] [--json]` counts a client's failed and broken connections
- * on three kubelets; connections.md, upkeep.md and deaths.md in bench/results describe the method.
+ * `npm run bench -- connections [SUBJECT…] [EVENT…|upkeep|week|deaths|websites] [--runs 3] [--json]` counts a client's failed and broken connections
+ * on three kubelets; connections.md, upkeep.md, deaths.md and website.md in bench/results describe the method.
  * With `--json` the last line has all runs, and the worst run of the
  * subject `on` as `lastFailureSeconds` and `brokenByUpdate`.
  */
@@ -8,13 +8,14 @@ import { parseArgs } from 'node:util'
 import type { KubeCluster } from '../test/kubernetes/cluster.ts'
 import { measureIngress } from '../test/kubernetes/connections/ingress.ts'
 import { exposeEchoes, LAN_POOL, waitForPods } from '../test/kubernetes/connections/site.ts'
+import { prepareTraefik, TRAEFIK } from '../test/kubernetes/connections/traefik.ts'
 import { type Harm, startTraffic } from '../test/kubernetes/connections/traffic.ts'
 import { DEATHS, type Death, type HarmOfKind, measureDeath } from './connections/deaths.ts'
 import { EVENTS } from './connections/events.ts'
 import { keepDeathRows, keepRow, keepUpkeepRow } from './connections/results.ts'
 import { measureSubjects, SUBJECTS, type Subject } from './connections/subjects.ts'
-import { prepareTraefik, TRAEFIK } from './connections/traefik.ts'
 import { UPKEEP } from './connections/upkeep.ts'
+import { repeatWebsiteScene, WEBSITES } from './connections/websites.ts'
 import { WEEK } from './connections/week.ts'
 
 type RunsByEvent = Record<string, readonly Harm[]>
@@ -23,12 +24,20 @@ const { values, positionals } = parseArgs({
   allowPositionals: true,
   options: { runs: { type: 'string', default: '3' }, json: { type: 'boolean' } },
 })
-const names = [...Object.keys({ ...SUBJECTS, ...EVENTS, ...UPKEEP, ...WEEK, ...DEATHS }), 'upkeep', 'week', 'deaths']
+const names = [
+  ...Object.keys({ ...SUBJECTS, ...EVENTS, ...UPKEEP, ...WEEK, ...DEATHS, ...WEBSITES }),
+  'upkeep',
+  'week',
+  'deaths',
+  'websites',
+]
 if (positionals.some((name) => !names.includes(name))) throw new Error(`the subjects and events are ${names.join(', ')}`)
 if (!/^[1-9]\d*$/.test(values.runs)) throw new Error('--runs takes a positive whole number')
 
 const week = positionals.includes('week') ? Object.entries(WEEK) : selectNamed(WEEK, [])
 const deaths = positionals.includes('deaths') ? Object.entries(DEATHS) : selectNamed(DEATHS, [])
+const wantsWebsites = positionals.includes('deaths') || positionals.includes('websites')
+const websites = wantsWebsites ? Object.entries(WEBSITES) : selectNamed(WEBSITES, [])
 const namesNoEvent = positionals.every((name) => name in SUBJECTS)
 const upkeep = namesNoEvent || positionals.includes('upkeep') ? Object.entries(UPKEEP) : selectNamed(UPKEEP, [])
 const events = selectNamed(EVENTS, namesNoEvent ? Object.keys(EVENTS) : [])
@@ -47,6 +56,10 @@ if (week.length + events.length + upkeep.length > 0) {
   })
 }
 for (const [name, one] of deaths) for (const subject of selectNamed(SUBJECTS, one.subjects)) await repeatDeath(name, one, subject)
+for (const [name, scene] of websites) {
+  const measure = (cluster: KubeCluster, subject: string) => repeatWebsiteScene(cluster, name, subject, Number(values.runs))
+  await measureSubjects(selectNamed(SUBJECTS, scene.subjects), measure)
+}
 const { death, update } = runs.on ?? {}
 const lastFailureSeconds = death && Math.max(...death.map(({ lastFailureMs }) => lastFailureMs / 1_000))
 const brokenByUpdate = update && Math.max(...update.map(({ broken }) => broken))

@@ -3,11 +3,11 @@
 import { join } from 'node:path'
 import { RELEASED } from '@clarion/lab/cluster/release'
 import { UNTIL_NOTICED_MS } from '../../test/kubernetes/connections/power-cut.ts'
+import { TRAEFIK_VERSION } from '../../test/kubernetes/connections/traefik.ts'
 import { type Harm, HELD_PER_ADDRESS, NEW_PER_SECOND } from '../../test/kubernetes/connections/traffic.ts'
 import { markMissed, replaceRow } from '../results/rows.ts'
 import type { HarmOfKind } from './deaths.ts'
 import { RETURN_WITHIN_MS } from './events.ts'
-import { TRAEFIK_VERSION } from './traefik.ts'
 import { WEEK } from './week.ts'
 
 const FILE = join(import.meta.dirname, '..', 'results', 'connections.md')

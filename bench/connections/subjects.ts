@@ -9,6 +9,7 @@ import { readExample } from '../../test/handbook/example.ts'
 import { rolledOut } from '../../test/kubernetes/clarion.ts'
 import type { ClusterOptions, KubeCluster } from '../../test/kubernetes/cluster.ts'
 import { installChart, OPTIONS_ON, openSite } from '../../test/kubernetes/connections/site.ts'
+import { MARKING_APPLICATIONS } from '../../test/kubernetes/connections/website.ts'
 import { importImages } from '../../test/kubernetes/containerd.ts'
 import { buildImages } from '../../test/kubernetes/images.ts'
 import { installMetalLBsChart } from '../../test/kubernetes/metallb.ts'
@@ -19,6 +20,7 @@ export const SUBJECTS = {
   on: (cluster: KubeCluster): Promise<void> => installChart(cluster, OPTIONS_ON),
   off: (cluster: KubeCluster): Promise<void> => installChart(cluster, {}),
   marking: installWithMarking,
+  applications: (cluster: KubeCluster): Promise<void> => installChart(cluster, MARKING_APPLICATIONS),
   bgp: installWithBgp,
   released: installRelease,
   metallb: async (cluster: KubeCluster): Promise<void> => installMetalLBsChart(cluster, await metallbModule(console.log)),

@@ -87,7 +87,7 @@ const labels = { app: 'ingress' }
 const metadata = { name: 'ingress', labels }
 
 /** The probe and the grace period are those of Traefik's chart. No two pods of a Deployment share a node, so each update moves the IP. */
-function renderIngress({ image, args, pingPort }: Server, { deployment, updateStrategy }: IngressValues): string {
+export function renderIngress({ image, args, pingPort }: Server, { deployment, updateStrategy }: IngressValues): string {
   const { kind, replicas, lifecycle } = deployment
   const httpGet = { path: '/ping', port: pingPort }
   const readinessProbe = { httpGet, failureThreshold: 1, initialDelaySeconds: 2, periodSeconds: 10, timeoutSeconds: 2 }

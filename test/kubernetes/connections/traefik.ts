@@ -3,10 +3,10 @@ import { existsSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { cacheFolder } from '@clarion/lab/machine/cache-folder'
 import { installFromConda } from '@clarion/lab/machine/conda'
-import type { KubeCluster } from '../../test/kubernetes/cluster.ts'
-import type { Server } from '../../test/kubernetes/connections/ingress.ts'
-import { importImages } from '../../test/kubernetes/containerd.ts'
-import { imageOfProgram, runtimeLayer, WEB_IMAGE } from '../../test/kubernetes/images.ts'
+import type { KubeCluster } from '../cluster.ts'
+import { importImages } from '../containerd.ts'
+import { imageOfProgram, runtimeLayer, WEB_IMAGE } from '../images.ts'
+import type { Server } from './ingress.ts'
 
 export const TRAEFIK_VERSION = '3.7.1'
 
@@ -40,12 +40,18 @@ spec:
 `
 const READ_BY_TRAEFIK = 'services,secrets,nodes,endpointslices,ingresses,ingressclasses'
 
-/** Brings all that Traefik's pods need. */
-export async function prepareTraefik({ nodes, kubectl }: KubeCluster): Promise<void> {
+/** Brings the image and the permissions that Traefik's pods need. */
+export async function bringTraefik({ nodes, kubectl }: KubeCluster): Promise<void> {
   const archive = packTraefik()
   await Promise.all(nodes.map(({ machine }) => importImages(machine, archive)))
   await kubectl(`create clusterrole traefik --verb=get,list,watch --resource=${READ_BY_TRAEFIK}`)
   await kubectl('create clusterrolebinding traefik --clusterrole=traefik --serviceaccount=default:default')
+}
+
+/** Brings all that Traefik's pods need, and the application. */
+export async function prepareTraefik(cluster: KubeCluster): Promise<void> {
+  const { kubectl } = cluster
+  await bringTraefik(cluster)
   await kubectl.apply(APPLICATION)
   await kubectl('create poddisruptionbudget application --selector=app=application --min-available=1')
   await kubectl('expose deployment application --port=8000')
