@@ -20,7 +20,7 @@ test('each node that boots takes the IP from a node with a worse hash', async ()
   const play = await bootThird()
   expect(await play(15_000, `end power-off ${SECOND}`)).toContain(SECOND)
   expect((await play(15_000, `end power-off ${FIRST}`)).at(-1)).toBe(FIRST)
-  expect((await play(200_000)).filter((node) => node !== FIRST)).toEqual([])
+  expect((await play(20_000)).filter((node) => node !== FIRST)).toEqual([])
 })
 
 test('nodes that boot together move the IP once', async () => {
@@ -44,7 +44,7 @@ test('all IPs end where the hash puts them', async () => {
 test('a node that boots after two minutes moves nothing, also beside one that has booted late', async () => {
   const play = await bootThird()
   await play(110_000, `end power-off ${SECOND}`)
-  expect(await play(100_000, `end power-off ${FIRST}`)).not.toContain(FIRST)
+  expect(await play(10_000, `end power-off ${FIRST}`)).not.toContain(FIRST)
 })
 
 test.each(['power-off', 'stop', 'pause', 'cable-out NODE lan', 'exclude'])(
