@@ -87,6 +87,13 @@ export function familyOfPeer({ at }: Pick<BgpPeerView, 'at'>): Family | undefine
   return 'gateway' in at ? at.gateway : undefined
 }
 
+/** Identifies the router of a peer. A node has one session with each, so a peer that replaces another one of its router continues that session. */
+export const routerOf = ({ at, port, vrf }: Pick<BgpPeerView, 'at' | 'port' | 'vrf'>): string => JSON.stringify([at, port, vrf])
+
+/** A peer takes the family of its own address. One at an interface, or with dualStackAddressFamily, takes both. */
+export const takesFamily = (peer: BgpPeerView, family: Family): boolean =>
+  peer.bothFamilies || (familyOfPeer(peer) ?? family) === family
+
 /** The timers of a session, in milliseconds. The speaker chooses those that are undefined. */
 export interface PeerTimers {
   readonly hold: number | undefined
