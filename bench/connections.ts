@@ -15,7 +15,7 @@ import { EVENTS } from './connections/events.ts'
 import { keepDeathRows, keepRow, keepUpkeepRow } from './connections/results.ts'
 import { measureSubjects, SUBJECTS, type Subject } from './connections/subjects.ts'
 import { UPKEEP } from './connections/upkeep.ts'
-import { repeatWebsiteScene, WEBSITES } from './connections/websites.ts'
+import { playWebsiteScenes, WEBSITES } from './connections/websites.ts'
 import { WEEK } from './connections/week.ts'
 
 type RunsByEvent = Record<string, readonly Harm[]>
@@ -56,9 +56,10 @@ if (week.length + events.length + upkeep.length > 0) {
   })
 }
 for (const [name, one] of deaths) for (const subject of selectNamed(SUBJECTS, one.subjects)) await repeatDeath(name, one, subject)
-for (const [name, scene] of websites) {
-  const measure = (cluster: KubeCluster, subject: string) => repeatWebsiteScene(cluster, name, subject, Number(values.runs))
-  await measureSubjects(selectNamed(SUBJECTS, scene.subjects), measure)
+for (const subject of Object.entries(SUBJECTS)) {
+  const scenes = websites.filter(([, scene]) => selectNamed(SUBJECTS, scene.subjects).some(([name]) => name === subject[0]))
+  if (scenes.length > 0)
+    await measureSubjects([subject], (cluster, name) => playWebsiteScenes(cluster, name, scenes, Number(values.runs)))
 }
 const { death, update } = runs.on ?? {}
 const lastFailureSeconds = death && Math.max(...death.map(({ lastFailureMs }) => lastFailureMs / 1_000))

@@ -1,5 +1,4 @@
-/** A node with pods of Traefik and of an application loses power. One cluster serves all runs of a scene, and the node boots in between. */
-import assert from 'node:assert/strict'
+/** A node with pods of Traefik and of an application loses power. One cluster serves all runs of a subject, and the node boots in between. */
 import { loadavg } from 'node:os'
 import { join } from 'node:path'
 import type { KubeCluster, KubeNode } from '../../test/kubernetes/cluster.ts'
@@ -46,7 +45,8 @@ The node that owns Traefik's address loses power, and the visitor is watched for
   each with a ClusterIP Service of its own in the listed namespace.
 - The policy is the \`externalTrafficPolicy\` of Traefik's Service. One death shows both.
 
-The outage lasts from the power cut until the request after the last one that failed or took over a second. Cells have one figure for each run. The load
+The outage lasts from the power cut until the request after the last one that failed or took over a second. Cells have one figure for each run, and
+the median of an even number is the longer one. The load
 is the machine's, over the minute after the cut. The goal for \`${LISTED}\` with \`applications\` is a median of ${GOAL_MS / 1_000} s.
 
 | scene | subject | policy | application | median outage (s) | outage (s) | failed | over a second | load | measured |
@@ -58,20 +58,27 @@ interface Run {
   readonly load: number
 }
 
-export async function repeatWebsiteScene(cluster: KubeCluster, name: string, subject: string, count: number): Promise<void> {
-  const { crowd, killsLeader } = WEBSITES[name] ?? assert.fail(name)
-  const namespaces = name === 'website' && subject === 'applications' ? [LISTED, UNLISTED] : [LISTED]
-  await openWebsite(cluster, namespaces)
-  if (crowd !== undefined) await crowdNode(cluster, cluster.node('n1'), crowd)
-  const runs: Run[] = []
+/** Plays each scene `count` times, in the order of WEBSITES, because a crowd stays on its node. */
+export async function playWebsiteScenes(
+  cluster: KubeCluster,
+  subject: string,
+  scenes: readonly (readonly [name: string, WebsiteScene])[],
+  count: number,
+): Promise<void> {
+  const installed = subject === 'applications' ? [LISTED, UNLISTED] : [LISTED]
+  await openWebsite(cluster, installed)
   let dead: KubeNode | undefined
-  while (runs.length < count) {
-    if (dead !== undefined) await restorePower(cluster, dead)
-    dead = killsLeader ? await findLeadingController(cluster) : cluster.node('n1')
-    const visits = await measureVisits(cluster, dead, namespaces)
-    runs.push({ visits, load: loadavg()[0] ?? 0 })
-    console.log(`${subject}, ${name}, run ${runs.length}: ${JSON.stringify(runs.at(-1))}`)
-    keepRows(name, subject, runs)
+  for (const [name, { crowd, killsLeader }] of scenes) {
+    if (crowd !== undefined) await crowdNode(cluster, cluster.node('n1'), crowd)
+    const runs: Run[] = []
+    while (runs.length < count) {
+      if (dead !== undefined) await restorePower(cluster, dead)
+      dead = killsLeader ? await findLeadingController(cluster) : cluster.node('n1')
+      const visits = await measureVisits(cluster, dead, name === 'website' ? installed : [LISTED])
+      runs.push({ visits, load: loadavg()[0] ?? 0 })
+      console.log(`${subject}, ${name}, run ${runs.length}: ${JSON.stringify(runs.at(-1))}`)
+      keepRows(name, subject, runs)
+    }
   }
 }
 
@@ -80,7 +87,7 @@ function keepRows(scene: string, subject: string, runs: readonly Run[]): void {
   for (const [i, { policy, namespace }] of (runs[0]?.visits ?? []).entries()) {
     const all = runs.flatMap(({ visits }) => visits[i] ?? [])
     const outages = all.map(({ outageMs }) => outageMs)
-    const medianMs = outages.toSorted((a, b) => a - b)[Math.floor(outages.length / 2)] ?? 0
+    const medianMs = outages.toSorted((a, b) => a - b)[Math.floor(outages.length / 2)] ?? 0 // of an even number, the longer one
     const isMissed = subject === 'applications' && namespace === LISTED && medianMs > GOAL_MS
     const lists = [
       outages.map(inSeconds),
