@@ -5,46 +5,52 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { NAMESPACE } from '@clarion/lab/cluster/manifests'
 import { earlierRelease, whyNoRelease } from '@clarion/lab/cluster/release'
 import { MERGE } from '../support/lane.ts'
-import { AGED, type ApiPrograms, openApiPrograms } from '../support/programs.ts'
+import { AGED, type ApiPrograms, openApiPrograms, type RunningProgram } from '../support/programs.ts'
 import { numberedNames, openStage, POOLS_AT, type Stage } from '../support/stage.ts'
 
 const OPTIONS = { skip: whyNoRelease() ?? false, timeout: 600_000 }
 const WITHIN_MS = 120_000
 const DELAY_SECONDS = 2
+const NAMES = numberedNames('web', 3)
 
-interface Controller {
-  readonly programs: ApiPrograms
-  readonly preload?: readonly string[]
-}
+type Controller = { readonly programs: ApiPrograms }
 
-/** The first controller holds a typo. Each further one must go on with the same token, which the last one then accepts. */
-async function passHoldOn(
-  stage: Stage,
-  names: readonly string[],
-  [first, ...successors]: readonly [Controller, ...Controller[]],
-) {
-  const start = ({ programs, preload = [] }: Controller) =>
-    programs.controller({ preload, args: [`--release-delay-seconds=${DELAY_SECONDS}`] })
+/**
+ * The first controller assigns the IPs, and holds a typo. Each further one must go on with that hold. The releases compute other tokens, so
+ * the last controller must ignore that of the other release, and accept its own.
+ */
+async function passHoldOn(stage: Stage, [first, ...successors]: readonly [Controller, ...Controller[]]) {
+  const start = ({ programs }: Controller) =>
+    programs.controller({ preload: [AGED], args: [`--release-delay-seconds=${DELAY_SECONDS}`] })
+  const readHold = async ({ log }: RunningProgram) =>
+    (await log.message('mass release held', { within: WITHIN_MS }, ({ services }) => services === NAMES.length)).fields
+  const confirm = (token: unknown) => {
+    const annotations = { 'clarion.dev/confirm-release': String(token) }
+    return stage.lane.admin('PATCH', `/api/v1/namespaces/${NAMESPACE}`, { metadata: { annotations } }, MERGE)
+  }
   let controller = await start(first)
-  await stage.makeServices(names)
-  const before = await Promise.all(names.map((name) => stage.assigned(name, undefined, WITHIN_MS)))
+  await stage.makeServices(NAMES)
+  const before = await Promise.all(NAMES.map((name) => stage.assigned(name, undefined, WITHIN_MS)))
+  const assertHeld = async () => {
+    await sleep(3 * DELAY_SECONDS * 1_000) // A wrong release would happen by then.
+    assert.deepEqual(NAMES.map(stage.address), before)
+  }
   const pool = String((stage.witness.now(POOLS_AT)[0]?.metadata as { name: string } | undefined)?.name)
   await stage.lane.admin('PATCH', `${POOLS_AT}/${pool}`, { spec: { addresses: ['198.51.100.0/28'] } }, MERGE)
-  const { token } = (await controller.log.message('mass release held', { within: WITHIN_MS })).fields
-  const showsHold = () => stage.services().every(({ status }) => JSON.stringify(status).includes('MassReleaseHeld'))
-  await stage.witness.until('the conditions', showsHold, WITHIN_MS)
+  const tokens = [(await readHold(controller)).token]
 
   for (const successor of successors) {
     await controller.stop()
     controller = await start(successor)
-    await controller.log.message('mass release held', { within: WITHIN_MS }, (fields) => fields.token === token)
+    tokens.push((await readHold(controller)).token)
     await controller.log.message('leading', { within: WITHIN_MS })
-    await sleep(3 * DELAY_SECONDS * 1_000) // A wrong release would happen by then.
-    assert.deepEqual(names.map(stage.address), before)
+    await assertHeld()
   }
-  const annotations = { 'clarion.dev/confirm-release': String(token) }
-  await stage.lane.admin('PATCH', `/api/v1/namespaces/${NAMESPACE}`, { metadata: { annotations } }, MERGE)
-  for (const name of names) await stage.assigned(name, (address) => address.startsWith('198.51.100.'), WITHIN_MS)
+  assert.equal(tokens.at(-1), tokens[0], 'a release has the same token when it returns')
+  await confirm(tokens.at(-2))
+  await assertHeld()
+  await confirm(tokens.at(-1))
+  for (const name of NAMES) await stage.assigned(name, (address) => address.startsWith('198.51.100.'), WITHIN_MS)
 }
 
 async function open(): Promise<{ readonly stage: Stage; readonly last: Controller }> {
@@ -52,14 +58,14 @@ async function open(): Promise<{ readonly stage: Stage; readonly last: Controlle
   return { stage, last: { programs: openApiPrograms(stage.lane.server, stage.lifetime, earlierRelease(console.log).dist) } }
 }
 
-test('the last release holds five young Services, and this one goes on, also after a restart', OPTIONS, async (t) => {
+test('a hold of the last release survives the upgrade and a rollback', OPTIONS, async (t) => {
   const { stage, last } = await open()
   t.after(() => stage.end())
-  await passHoldOn(stage, numberedNames('web', 5), [last, stage, stage])
+  await passHoldOn(stage, [last, stage, last])
 })
 
-test('this release holds one established Service, and the last one goes on', OPTIONS, async (t) => {
+test('a hold of this release, whose claims record an origin, survives a rollback and the next upgrade', OPTIONS, async (t) => {
   const { stage, last } = await open()
   t.after(() => stage.end())
-  await passHoldOn(stage, ['web'], [{ programs: stage.programs, preload: [AGED] }, last])
+  await passHoldOn(stage, [stage, last, stage])
 })

@@ -163,7 +163,7 @@ test('an address that is being given when the last pool is deleted is held like 
   cluster.tell({ kind: 'service', key: web.key }, { kind: 'claim', address: ip('192.0.2.0') })
   await cooldown()
   expect(cluster.asked).toEqual(['claim-address 192.0.2.0', 'write-status shop/web 192.0.2.0'])
-  expect(allocator.decisions().get(web.key)).toMatchObject({ refusal: { why: 'MassReleaseHeld', count: 1 } })
+  expect(allocator.decisions().get(web.key)).toMatchObject({ refusal: { why: 'MassReleaseHeld' } })
 })
 
 test('a long pass lets other work run between its portions, and continues with the oldest', async () => {

@@ -32,7 +32,7 @@ test('a namespace that loses the label of its pool keeps its addresses until tha
     await cooldown()
     return allocator.decisions().get('shop/s0')
   }
-  expect(await label(new Map())).toMatchObject({ refusal: { why: 'MassReleaseHeld', count: 6 } })
+  expect(await label(new Map())).toMatchObject({ refusal: { why: 'MassReleaseHeld' } })
   expect(await label(labelled)).not.toHaveProperty('refusal')
   expect(cluster.asked).toEqual([])
 })

@@ -1,6 +1,6 @@
 /**
  * Runs the release guard on the clock. A loss is an IP that an edit would take from a Service. The guard counts the losses again when a
- * release delay ends or a Service changes, and each change of the release hold is reported.
+ * release delay ends, or a Service changes or turns established, and each change of the release hold is reported.
  *
  * The losses of young Services are *delayed*, in case the next edit gives the IPs back. That of an established Service, or of all pools,
  * causes a *release hold*, which lasts until the edit is undone, the Services are gone, or an operator confirms the hold's token.
@@ -13,6 +13,8 @@ import type { Clock } from '@clarion/program'
 export interface GuardReport {
   /** Is called when a release hold begins or changes, and with undefined when it ends. */
   releaseHoldChanged(now: ReleaseHold | undefined): void
+  /** Is called when the operator has set a confirmation that matches no loss. */
+  confirmationUnmatched(): void
   /** Is called with the number of Services that wait out the release delay, whenever they change. */
   delayedChanged(count: number): void
 }
@@ -38,15 +40,15 @@ export interface LossWatch {
 }
 
 export function watchLosses({ facts, guard, clock, report }: LossWatchOptions): LossWatch {
-  let cancelDelayTimer: (() => void) | undefined
+  let cancelTimer: (() => void) | undefined
   let cancelRecount: (() => void) | undefined
   return {
     noteEvaluated(changed) {
-      const { releaseHold, delayed } = guard.state
-      cancelDelayTimer?.()
-      const until = Math.min(...delayed.values().map((delay) => delay.until))
-      if (delayed.size > 0) cancelDelayTimer = clock.after(Math.max(0, until - clock.now()), () => guard.evaluateLosses())
+      const { releaseHold, delayed, changesAt } = guard.state
+      cancelTimer?.()
+      if (changesAt !== undefined) cancelTimer = clock.after(Math.max(0, changesAt - clock.now()), () => guard.evaluateLosses())
       if (changed.releaseHold) report.releaseHoldChanged(releaseHold)
+      if (changed.unmatchedConfirmation) report.confirmationUnmatched()
       if (changed.delayed) report.delayedChanged(delayed.size)
     },
     noteService(key) {
@@ -62,7 +64,7 @@ export function watchLosses({ facts, guard, clock, report }: LossWatchOptions): 
       })
     },
     stop() {
-      cancelDelayTimer?.()
+      cancelTimer?.()
       cancelRecount?.()
     },
   }

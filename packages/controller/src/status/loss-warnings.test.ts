@@ -4,7 +4,7 @@ import { virtualClock } from 'memberlist-ts'
 import { service } from '../../../core/src/allocate/testing/views.ts'
 import { LossWarnings } from './loss-warnings.ts'
 
-const HELD = { why: 'MassReleaseHeld', cause: 'OutsidePools', count: 1, token: 'aaaa', because: 'so' } as const
+const HELD = { why: 'MassReleaseHeld', cause: 'OutsidePools', scope: 'all', token: 'aaaa', because: 'so' } as const
 const HALF_AN_HOUR_MS = 30 * 60_000
 
 function start(count: number) {
@@ -26,20 +26,21 @@ function start(count: number) {
   return { clock, effects, state, refuseAll }
 }
 
-test('a hold of thousands records 500 events, also if its token changes, and the next hold does too', () => {
+test('a hold of thousands warns 500 Services, renews their events for each new token, and the next hold warns 500 too', () => {
   const { clock, effects, refuseAll } = start(3_000)
   refuseAll(HELD)
   refuseAll({ ...HELD, token: 'bbbb' })
   clock.advance(10_000)
-  expect(effects).toHaveLength(500)
+  expect(effects).toHaveLength(1_000)
+  expect(new Set(effects.map((effect) => 'service' in effect && effect.service)).size).toBe(500)
   refuseAll({ why: 'NoPools' })
   refuseAll(HELD)
-  expect(effects).toHaveLength(1_000)
+  expect(effects).toHaveLength(1_500)
 })
 
-test('a Service gets one new event for a burst of new tokens, and none for a new count', () => {
+test('a Service gets one new event for a burst of new tokens, and none for the same one', () => {
   const { clock, effects, refuseAll } = start(1)
-  for (const burst of [[{}], [{ count: 2 }], [{ token: 'cccc' }, { token: 'bbbb' }]]) {
+  for (const burst of [[{}], [{}], [{ token: 'cccc' }, { token: 'bbbb' }]]) {
     for (const change of burst) refuseAll({ ...HELD, ...change })
     clock.advance(10_000)
   }

@@ -14,6 +14,7 @@ import {
   refusalMessage,
   releaseHoldMessage,
   type ServiceKey,
+  unmatchedConfirmationMessage,
 } from '@clarion/core'
 import { type Clock, type Log, trackFaults } from '@clarion/program'
 import type { AllocatorReport } from '../allocation/deps.ts'
@@ -159,6 +160,13 @@ export function createReport({ cluster, namespace, log, lasting, metrics, clock,
         recordEvent('Normal', 'MassReleaseEnded', 'the change was undone, the release was confirmed, or its Services are gone')
       }
       publish()
+    },
+    confirmationUnmatched() {
+      const message = unmatchedConfirmationMessage(releaseHold)
+      // Without a hold, the token has probably come ahead of its edit.
+      const isMistake = releaseHold !== undefined
+      log[isMistake ? 'warn' : 'info']('confirmation matches no held release', { event: 'ConfirmationUnmatched', error: message })
+      recordEvent(isMistake ? 'Warning' : 'Normal', 'ConfirmationUnmatched', message)
     },
     delayedChanged: (count) => metrics.releasesDelayed.set(count),
     unreadChanged(scope, failure) {

@@ -55,6 +55,7 @@ export function stage(
       faults: () => {},
       counted: () => {},
       releaseHoldChanged: () => {},
+      confirmationUnmatched: () => {},
       delayedChanged: () => {},
       released: () => {},
       unreadChanged: () => {},

@@ -191,8 +191,8 @@ export type KeptFromLoss = {
   readonly unmet?: Refusal | undefined
 } & (
   | { readonly why: 'PoolJustGone'; readonly until: number } // the release delay runs until this date
-  // `count` Services would lose their addresses, until an operator confirms the `token`.
-  | { readonly why: 'MassReleaseHeld'; readonly cause: HoldCause; readonly count: number; readonly token: string }
+  // An operator can confirm the loss with `token`. That also releases the other Services of its part, which `scope` names.
+  | { readonly why: 'MassReleaseHeld'; readonly cause: HoldCause; readonly token: string; readonly scope: string }
 )
 
 export function isKeptFromLoss(refusal: Refusal): refusal is KeptFromLoss {

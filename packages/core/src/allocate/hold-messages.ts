@@ -12,7 +12,7 @@ export function lossWarning(service: ServiceView, kept: KeptFromLoss, namespace:
       kept.why,
       `The Service keeps its IP for now: ${describeKept(service, kept)}. To prevent that, ${KEEP_HELD_IPS.OutsidePools}.`,
     )
-  const { cause, because, token, unmet } = kept
+  const { cause, because, token, scope, unmet } = kept
   const sentences = [
     `The Service would lose its IP, because ${because}. It keeps the IP for now.`,
     ...(unmet === undefined ? [] : [`Its request is refused (${refusalMessageFor(service, unmet)}): ${UNDO_UNMET_REQUEST}.`]),
@@ -22,7 +22,7 @@ export function lossWarning(service: ServiceView, kept: KeptFromLoss, namespace:
   if (cause === 'OutsidePools') {
     if (unmet === undefined) sentences.push(adviseMove(service))
     sentences.push(
-      `If the change is intended, an administrator confirms it for all Services: ${confirmCommand(namespace, token)}`,
+      `If the change is intended, an administrator confirms it for ${scope}: ${confirmCommand(namespace, token)}`,
     )
   }
   return warning(kept.why, sentences.join(' '))
@@ -45,13 +45,28 @@ function adviseMove({ allocatedFromPool, request }: ServiceView): string {
  * whose token may turn out differently.
  */
 export function releaseHoldMessage(
-  { why, token, because, lost, assigned }: ReleaseHold,
+  { why, token, parts, because, lost, assigned, hasUnmatchedToken }: ReleaseHold,
   { isLasting = false, isTokenKnown = true } = {},
 ): string {
-  const release = `${lost.size} of ${isLasting ? 'the' : assigned} Services would lose their addresses, because ${because}`
-  const keep = `${release}. They keep them for now. Fix: ${KEEP_HELD_IPS[why]}`
+  const losses = `${lost.size} of ${isLasting ? 'the' : assigned} Services would lose their addresses, because ${because}`
+  const keep = `${losses}. They keep them for now. Fix: ${KEEP_HELD_IPS[why]}`
   // Before the first pool, a confirmation could only take away the addresses that the former load balancer serves.
   if (why === 'NoPoolYet') return keep
-  if (!isTokenKnown) return `${keep}. To release them instead, confirm with the token that the controller then reports`
-  return `${keep}. To release them instead, annotate the namespace of the pools with ${CONFIRM_RELEASE}: ${token}`
+  const release = isTokenKnown
+    ? `annotate the namespace of the pools with ${CONFIRM_RELEASE}: ${token}`
+    : 'confirm with the token that the controller then reports'
+  const sentences = [
+    keep,
+    hasUnmatchedToken && 'The confirmation on the namespace does not match this hold',
+    parts.length > 1 && `The hold has ${parts.length} parts, and the event of each Service confirms only its own`,
+    `To release ${parts.length > 1 ? 'all' : 'them'} instead, ${release}`,
+  ]
+  return sentences.filter(Boolean).join('. ')
+}
+
+/** Answers a confirmation that matches no loss. It does not quote the annotation, which can be any text. */
+export function unmatchedConfirmationMessage(hold: ReleaseHold | undefined): string {
+  const answer = `the annotation ${CONFIRM_RELEASE} confirms nothing`
+  if (hold === undefined) return `${answer}, because no release is held. If its edit is still to come, it counts then`
+  return `${answer}: a token changes with the ranges of any pool, and is spent after its release. The present one is in the status of ConfigurationState controller, and in the events of each held Service`
 }

@@ -55,7 +55,7 @@ describe('the condition', () => {
     ],
     [
       'held, without the count and the token',
-      refused({ why: 'MassReleaseHeld', cause: 'OutsidePools', count: 9, token: 'abc', because: 'a cause' }, ips),
+      refused({ why: 'MassReleaseHeld', cause: 'OutsidePools', scope: 'all', token: 'abc', because: 'a cause' }, ips),
       {
         status: 'True',
         reason: 'MassReleaseHeld',
@@ -65,7 +65,7 @@ describe('the condition', () => {
     ],
     [
       'held, while its status is empty',
-      refused({ why: 'MassReleaseHeld', cause: 'OutsidePools', count: 9, token: 'abc', because: 'a cause' }),
+      refused({ why: 'MassReleaseHeld', cause: 'OutsidePools', scope: 'all', token: 'abc', because: 'a cause' }),
       'as-it-is',
     ],
     [
@@ -179,7 +179,7 @@ test('a refused write is put into the condition once', () => {
 })
 
 test('the event of a held Service advises a pool, or an IP if its own is from no known pool', () => {
-  const refusal = { why: 'MassReleaseHeld', cause: 'OutsidePools', count: 6, token: 't', because: 'of an edit' } as const
+  const refusal = { why: 'MassReleaseHeld', cause: 'OutsidePools', scope: 'all', token: 't', because: 'of an edit' } as const
   const adviceFor = (more: { from?: string }) =>
     /metallb\.io\/[\w-]+/.exec(lossWarning(service({ name: 'web', ...more }), refusal, 'lb').message)?.[0]
   expect([adviceFor({ from: 'lan' }), adviceFor({})]).toEqual(['metallb.io/address-pool', 'metallb.io/loadBalancerIPs'])

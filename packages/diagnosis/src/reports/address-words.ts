@@ -113,8 +113,10 @@ export function listReservedFor({ allow, autoBind, autoBindNamespaces }: Reserva
 }
 
 /** Describes a mass release that the controller holds back, and how the operator can undo or confirm it. */
-export function describeHeldRelease({ why: cause, token, lost, assigned, because }: ReleaseHold, namespace: string): Reason {
-  const remedy = remedyFor({ why: 'MassReleaseHeld', cause, count: lost.size, token, because }, namespace)
+export function describeHeldRelease(hold: ReleaseHold, namespace: string): Reason {
+  const { why: cause, token, parts, lost, assigned, because } = hold
+  const scope = parts.length === 1 ? parts.map((part) => part.scope).join() : 'all held Services'
+  const remedy = remedyFor({ why: 'MassReleaseHeld', cause, token, scope, because }, namespace)
   return {
     why: 'MassReleaseHeld',
     message: `${lost.size} of ${assigned} Services would lose their addresses, because ${because}`,

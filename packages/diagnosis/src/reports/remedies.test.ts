@@ -36,7 +36,7 @@ describe('a remedy', () => {
   })
 
   test('names the namespace of this Clarion', () => {
-    const held = { why: 'MassReleaseHeld', cause: 'OutsidePools', count: 9, token: 'abc', because: 'a cause' } as const
+    const held = { why: 'MassReleaseHeld', cause: 'OutsidePools', scope: 'all', token: 'abc', because: 'a cause' } as const
     expect(remedyFor(held, 'other')).toContain('kubectl annotate namespace other clarion.dev/confirm-release=abc')
   })
 })

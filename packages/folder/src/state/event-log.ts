@@ -57,7 +57,9 @@ export class EventLog {
     const outcome = await store.edit(path, (existing) => {
       const time = wallNow()
       if (existing === undefined) return { write: eventObject(event, { name, about, source, instance: writer }, time) }
-      return { write: mergePatch(existing, repeatedEventPatch(typeof existing.count === 'number' ? existing.count : 1, time)) }
+      return {
+        write: mergePatch(existing, repeatedEventPatch(event, typeof existing.count === 'number' ? existing.count : 1, time)),
+      }
     })
     if (!outcome.done) return outcome
     this.#paths.delete(path)

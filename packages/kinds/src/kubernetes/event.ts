@@ -35,9 +35,13 @@ export function eventAbout(event: AnyEvent, namespace: string): EventAbout {
   return { apiVersion: 'metallb.io/v1beta1', kind: 'ConfigurationState', namespace, name: 'controller' }
 }
 
+/** The message of this reason has a token. A new message replaces it in the same Event, so that none advises a former token. */
+const isRewritten = ({ reason }: AnyEvent): boolean => reason === 'MassReleaseHeld'
+
 /** Returns the key by which repetitions of an event are recognised. */
 export function eventKey(event: AnyEvent): string {
-  const { type, reason, message } = event
+  const { type, reason } = event
+  const message = isRewritten(event) ? '' : event.message
   if (event.do === 'record-pod-event') return JSON.stringify([event.pod.uid, type, reason, message])
   return JSON.stringify(event.do === 'record-event' ? [event.service, event.uid, type, reason, message] : [type, reason, message])
 }
@@ -48,8 +52,6 @@ export function eventObject(
   { name, about, source, instance }: { name: string; about: EventAbout; source: EventSource; instance: string },
   now: number,
 ): PlainObject {
-  const message =
-    event.message.length <= MAX_MESSAGE_LENGTH ? event.message : `${event.message.slice(0, MAX_MESSAGE_LENGTH - 1)}…`
   return {
     apiVersion: 'v1',
     kind: 'Event',
@@ -57,7 +59,7 @@ export function eventObject(
     involvedObject: { ...about, ...(about.kind === 'Node' && { namespace: '' }) },
     type: event.type,
     reason: event.reason,
-    message,
+    message: cutMessage(event),
     source: { component: source, host: instance },
     reportingComponent: source,
     reportingInstance: instance,
@@ -68,6 +70,11 @@ export function eventObject(
 }
 
 /** Builds the merge patch for a repeated event. `count` is the number of occurrences before this one. */
-export function repeatedEventPatch(count: number, now: number): PlainObject {
-  return { lastTimestamp: toMetaTime(now), count: count + 1 } satisfies Written<CoreV1Event>
+export function repeatedEventPatch(event: AnyEvent, count: number, now: number): PlainObject {
+  const message = isRewritten(event) && { message: cutMessage(event) }
+  return { lastTimestamp: toMetaTime(now), count: count + 1, ...message } satisfies Written<CoreV1Event>
+}
+
+function cutMessage({ message }: AnyEvent): string {
+  return message.length <= MAX_MESSAGE_LENGTH ? message : `${message.slice(0, MAX_MESSAGE_LENGTH - 1)}…`
 }

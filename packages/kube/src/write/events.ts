@@ -31,7 +31,8 @@ export interface EventRecorderOptions {
 interface EventEntry {
   /** A serial number that goes into the Event's name, so that an event that was forgotten and recurs gets a new object. */
   readonly number: number
-  readonly event: AnyEvent
+  /** The latest occurrence. */
+  event: AnyEvent
   /** How often the event has occurred. The count restarts if the API server has deleted the Event object. */
   count: number
   /** The count that the Event object has. It is 0 while there is no object. */
@@ -72,6 +73,7 @@ export class EventRecorder {
     const subject = eventKey(event)
     const entry = this.#entries.get(subject) ?? this.#createEntry(event)
     if (entry === undefined) return refuse('Unavailable', 'too many events wait to be written')
+    entry.event = event
     entry.count++
     this.#entries.delete(subject)
     this.#entries.set(subject, entry)
@@ -164,7 +166,7 @@ export class EventRecorder {
             method: 'PATCH',
             path: `${path}/${name}`,
             patch: 'merge',
-            body: repeatedEventPatch(count - 1, wallNow()),
+            body: repeatedEventPatch(event, count - 1, wallNow()),
             priority: 'low',
           })
     // A 409 means that an earlier POST has created the object, although its response was lost.

@@ -3,7 +3,7 @@
  * could not be listed, so their results are not reported.
  */
 import type { ConfigFault } from '@clarion/core'
-import { faultWithoutObject } from '@clarion/core'
+import { faultWithoutObject, splitHold } from '@clarion/core'
 import { findForbidden, listUnread } from '../../cluster/connection.ts'
 import { whyUnchecked } from '../../cluster/decide.ts'
 import type { Evidence } from '../../evidence/evidence.ts'
@@ -14,17 +14,13 @@ import { type Finding, note, problem, skipped, warning } from '../finding.ts'
 
 const FAULTS_PAGE = 'docs/reference/configuration-faults.md'
 
-/** Finds the Services that an edit would strip of their IPs. The controller holds that until an operator confirms it. */
+/** Finds the Services that an edit would strip of their IPs. The controller holds that until an operator confirms each part. */
 export function findHeldRelease({ connection, allocation: { isBlind, releaseHold, config } }: Evidence): readonly Finding[] {
   if (isBlind || releaseHold === undefined || config === undefined) return []
-  const words = describeHeldRelease(releaseHold, connection.namespace)
-  return Array.from(releaseHold.lost.keys(), (name) => ({
-    level: 'problem',
-    name,
-    is: 'service',
-    state: 'release held',
-    ...words,
-  }))
+  return splitHold(releaseHold).flatMap((part) => {
+    const words = describeHeldRelease(part, connection.namespace)
+    return Array.from(part.lost.keys(), (name) => ({ level: 'problem', name, is: 'service', state: 'release held', ...words }))
+  })
 }
 
 /** Finds the Services that lose an IP when the release delay ends. Only the controller knows when that is, so its condition is quoted. */
