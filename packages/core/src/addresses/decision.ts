@@ -192,7 +192,14 @@ export type KeptFromLoss = {
 } & (
   | { readonly why: 'PoolJustGone'; readonly until: number } // the release delay runs until this date
   // An operator can confirm the loss with `token`. That also releases the other Services of its part, which `scope` names.
-  | { readonly why: 'MassReleaseHeld'; readonly cause: HoldCause; readonly token: string; readonly scope: string }
+  | {
+      readonly why: 'MassReleaseHeld'
+      readonly cause: HoldCause
+      readonly token: string
+      readonly scope: string
+      /** The Service would not be held if its pool declared the ranges of these families as changing. */
+      readonly replacedFamilies?: readonly Family[] | undefined
+    }
 )
 
 export function isKeptFromLoss(refusal: Refusal): refusal is KeptFromLoss {

@@ -1,5 +1,7 @@
 /** The warnings about losses that are held or delayed (evaluate-losses.ts): the event on each Service, and the controller's own status. */
+import type { Family } from '@clarion/inet'
 import type { KeptFromLoss } from '../addresses/decision.ts'
+import { CHANGING_RANGE } from '../config/pools.ts'
 import type { ServiceView } from '../facts.ts'
 import { CONFIRM_RELEASE, confirmCommand, KEEP_HELD_IPS, UNDO_UNMET_REQUEST } from './advice.ts'
 import type { ReleaseHold } from './evaluate-losses.ts'
@@ -12,7 +14,7 @@ export function lossWarning(service: ServiceView, kept: KeptFromLoss, namespace:
       kept.why,
       `The Service keeps its IP for now: ${describeKept(service, kept)}. To prevent that, ${KEEP_HELD_IPS.OutsidePools}.`,
     )
-  const { cause, because, token, scope, unmet } = kept
+  const { cause, because, token, scope, replacedFamilies = [], unmet } = kept
   const sentences = [
     `The Service would lose its IP, because ${because}. It keeps the IP for now.`,
     ...(unmet === undefined ? [] : [`Its request is refused (${refusalMessageFor(service, unmet)}): ${UNDO_UNMET_REQUEST}.`]),
@@ -21,11 +23,17 @@ export function lossWarning(service: ServiceView, kept: KeptFromLoss, namespace:
   // Without a pool there is nowhere to move, so a confirmation would leave the Service without an IP.
   if (cause === 'OutsidePools') {
     if (unmet === undefined) sentences.push(adviseMove(service))
+    if (replacedFamilies.length > 0) sentences.push(adviseFollowing(replacedFamilies))
     sentences.push(
       `If the change is intended, an administrator confirms it for ${scope}: ${confirmCommand(namespace, token)}`,
     )
   }
   return warning(kept.why, sentences.join(' '))
+}
+
+function adviseFollowing(families: readonly Family[]): string {
+  const value = families.map((family) => (family === 'ipv4' ? 'IPv4' : 'IPv6')).sort()
+  return `If a program rewrites this range, as for a provider's prefix, annotate the pool with ${CHANGING_RANGE}=${value.join()}.`
 }
 
 /** Says how the owner of a held Service can move it. A request that contradicts the new one, or that is refused, must not stay. */

@@ -19,11 +19,17 @@ export const ROWS_OF_OTHERS: readonly FaultRow[] = [
     written: {
       pools: [
         poolObject('web', ['10.0.0.0/24'], {
-          annotations: { 'clarion.dev/rest-released': '1d', 'clarion.dev/order': 'random', 'clarion.dev/conflict': 'fight' },
+          annotations: {
+            'clarion.dev/rest-released': '1d',
+            'clarion.dev/order': 'random',
+            'clarion.dev/conflict': 'fight',
+            'clarion.dev/changing-range': 'true',
+          },
         }),
       ],
     },
     found: [
+      'ChangingRangeInvalid IPAddressPool/web metadata.annotations[clarion.dev/changing-range] true',
       'ConflictInvalid IPAddressPool/web metadata.annotations[clarion.dev/conflict] fight',
       'OrderInvalid IPAddressPool/web metadata.annotations[clarion.dev/order] random',
       'RestInvalid IPAddressPool/web metadata.annotations[clarion.dev/rest-released] 1d',
