@@ -38,9 +38,15 @@ const CASES: readonly [string, readonly Manifest[], readonly Manifest[], string]
     'an address that stays shared makes no room',
     [lan(4), limit(1), sharing('a', 1, 80), sharing('b', 1, 81)],
     [sharing('a', 2, 80)],
-    'b .1',
+    'a .1, b .1',
   ],
-  ['an address outside the quota makes no room', [lan(4), spare, limit(0, { pools: ['lan'] }), at('a', 9)], [at('a', 1)], ''],
+  ['an address outside the quota makes no room', [lan(4), spare, limit(0, { pools: ['lan'] }), at('a', 9)], [at('a', 1)], 'a .9'],
+  [
+    'Services that share keep their address if the quota has no room even without it',
+    [lan(4), spare, limit(0, { pools: ['lan'] }), sharing('a', 9, 80), sharing('b', 9, 81)],
+    [sharing('a', 1, 80), sharing('b', 1, 81)],
+    'a .9, b .9',
+  ],
   [
     'a request comes before a Service that waited longer',
     [lan(1), spare, at('a', 1), waiting, at('b', 1)],

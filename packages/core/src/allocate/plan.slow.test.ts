@@ -60,6 +60,7 @@ describe.each(PROFILES)('plan: $name', (profile) => {
         for (const key of turned) {
           const decision = plan({ ...fresh, index, now: 0 }, [key]).decisions.get(key)
           if ((before.get(key) ?? []).length === 0 || facts.services.get(key)?.loadBalancerClass !== undefined) continue
+          if (index.requesters.has(key)) continue // A claim may have been all that kept it from the IP that it requests.
           kept++
           expect(decision).toMatchObject({ ips: expect.arrayContaining([...(before.get(key) ?? [])]) })
         }

@@ -1,0 +1,67 @@
+/** Edits of Services that must not cost them a working IP, with the controller's real loop and the prediction of `clarion plan`. */
+import { describe, expect, test } from '@jest/globals'
+import { type Manifest, openStage, pool, reservation, type Stage, service } from './stage.ts'
+
+const LAN = pool('lan', { addresses: ['192.0.2.0/28'] })
+const listIps = ({ facts }: Stage) => Array.from(facts.services.values(), ({ name, ips }) => `${name} ${ips}`).sort()
+
+/** Applies the edit, and returns the IPs afterwards. The plan must have named just the Services whose IPs change. */
+async function edit(stage: Stage, ...manifests: Manifest[]) {
+  const [before, { changes }] = [listIps(stage), stage.plan(manifests)]
+  await stage.apply(manifests)
+  const planned = changes.filter(({ from, to }) => `${from}` !== `${to}`).map(({ service, to }) => `${service.slice(5)} ${to}`)
+  expect(planned.sort()).toEqual(listIps(stage).filter((line) => !before.includes(line)))
+  return listIps(stage)
+}
+
+describe('a request for a taken IP', () => {
+  const asking = (name: string, ip: string, more = {}) =>
+    service(name, {}, { annotations: { 'metallb.io/loadBalancerIPs': ip, ...more } })
+  const BEFORE = ['a 192.0.2.0', 'b 192.0.2.1', 'c 192.0.2.2', 'd 198.51.100.0']
+
+  async function start(lan = LAN) {
+    const stage = openStage()
+    const pinned = BEFORE.map((line) => asking(line.slice(0, 1), line.slice(2)))
+    await stage.apply([lan, pool('dmz', { addresses: ['198.51.100.0/28'] }), ...pinned])
+    return stage
+  }
+
+  test.each([
+    ['of its own pool', asking('a', '192.0.2.1')],
+    ['of another pool', asking('a', '198.51.100.0')],
+    ['together with its pool', asking('a', '198.51.100.0', { 'metallb.io/address-pool': 'dmz' })],
+  ])('%s leaves the Service its IP, until the other one is free', async (_, copy) => {
+    const stage = await start()
+    expect(await edit(stage, copy)).toEqual(BEFORE)
+    await stage.remove([service('b'), service('d')])
+    expect(listIps(stage)[0]).toBe(`a ${copy.metadata.annotations['metallb.io/loadBalancerIPs']}`)
+  })
+
+  test('costs no IP if the holder waits for a taken IP too', async () => {
+    expect(await edit(await start(), asking('a', '192.0.2.1'), asking('b', '192.0.2.2'))).toEqual(BEFORE)
+  })
+
+  test('completes a rotation whose last request comes later', async () => {
+    const stage = await start()
+    await edit(stage, asking('a', '192.0.2.1'), asking('b', '198.51.100.0'))
+    expect(await edit(stage, asking('d', '192.0.2.0'))).toEqual(['a 192.0.2.1', 'b 198.51.100.0', 'c 192.0.2.2', 'd 192.0.2.0'])
+  })
+
+  test('completes a swap with a Service that requests a reservation', async () => {
+    const stage = await start()
+    await stage.apply([reservation('door', { addresses: ['192.0.2.0'], allow: [{ namespaces: ['shop'] }] })])
+    await edit(stage, service('b', {}, { annotations: { 'clarion.dev/reservation': 'door' } }))
+    expect((await edit(stage, asking('a', '192.0.2.1'))).slice(0, 2)).toEqual(['a 192.0.2.1', 'b 192.0.2.0'])
+  })
+
+  test('begins no swap that one of its Services could not complete', async () => {
+    const stage = await start()
+    await stage.apply([reservation('never', { mode: 'Exclude', addresses: ['192.0.2.0'] })])
+    expect(await edit(stage, asking('a', '192.0.2.1'), asking('b', '192.0.2.0'))).toEqual(BEFORE)
+  })
+
+  test('begins no swap in a pool with a strict cool-down', async () => {
+    const strict = pool('lan', LAN.spec, { annotations: { 'clarion.dev/rest-released': '24h,strict' } })
+    expect(await edit(await start(strict), asking('a', '192.0.2.1'), asking('b', '192.0.2.0'))).toEqual(BEFORE)
+  })
+})
