@@ -1,6 +1,6 @@
 /** Edits of Services that must not cost them a working IP, with the controller's real loop and the prediction of `clarion plan`. */
 import { describe, expect, test } from '@jest/globals'
-import { type Manifest, openStage, pool, reservation, type Stage, service } from './stage.ts'
+import { established, type Manifest, openStage, pool, reservation, type Stage, service } from './stage.ts'
 
 const LAN = pool('lan', { addresses: ['192.0.2.0/28'] })
 const listIps = ({ facts }: Stage) => Array.from(facts.services.values(), ({ name, ips }) => `${name} ${ips}`).sort()
@@ -27,14 +27,14 @@ describe('a request for a taken IP', () => {
   }
 
   test.each([
-    ['of its own pool', asking('a', '192.0.2.1')],
-    ['of another pool', asking('a', '198.51.100.0')],
-    ['together with its pool', asking('a', '198.51.100.0', { 'metallb.io/address-pool': 'dmz' })],
-  ])('%s leaves the Service its IP, until the other one is free', async (_, copy) => {
+    ['of its own pool', '192.0.2.1', {}],
+    ['of another pool', '198.51.100.0', {}],
+    ['together with its pool', '198.51.100.0', { 'metallb.io/address-pool': 'dmz' }],
+  ])('%s leaves the Service its IP, until the other one is free', async (_, requested, more) => {
     const stage = await start()
-    expect(await edit(stage, copy)).toEqual(BEFORE)
+    expect(await edit(stage, asking('a', requested, more))).toEqual(BEFORE)
     await stage.remove([service('b'), service('d')])
-    expect(listIps(stage)[0]).toBe(`a ${copy.metadata.annotations['metallb.io/loadBalancerIPs']}`)
+    expect(listIps(stage)[0]).toBe(`a ${requested}`)
   })
 
   test('costs no IP if the holder waits for a taken IP too', async () => {
@@ -63,5 +63,44 @@ describe('a request for a taken IP', () => {
   test('begins no swap in a pool with a strict cool-down', async () => {
     const strict = pool('lan', LAN.spec, { annotations: { 'clarion.dev/rest-released': '24h,strict' } })
     expect(await edit(await start(strict), asking('a', '192.0.2.1'), asking('b', '192.0.2.0'))).toEqual(BEFORE)
+  })
+})
+
+describe('two Services that share an IP', () => {
+  const sharer = (name: string, spec = {}, key = 'dns') => {
+    const ports = [{ port: 53, protocol: name.toUpperCase() }]
+    return service(name, { ports, selector: { app: 'dns' }, ...spec }, { annotations: { 'metallb.io/allow-shared-ip': key } })
+  }
+  const LOCAL = { externalTrafficPolicy: 'Local' }
+  const SHARED = ['tcp 192.0.2.0', 'udp 192.0.2.0']
+  const listWarnings = (stage: Stage) => stage.listEvents().flatMap(({ type, reason }) => (type === 'Warning' ? reason : []))
+
+  async function start() {
+    const stage = openStage()
+    await stage.apply([LAN, sharer('udp'), sharer('tcp')].map(established))
+    return stage
+  }
+
+  test.each([
+    ['policy', LOCAL, 'dns'],
+    ['key', {}, 'domain'],
+  ])('keep it if both get a new %s within the release delay, and a third can join them', async (_, spec, key) => {
+    const stage = await start()
+    await stage.apply([sharer('udp', spec, key)], 9_000)
+    expect(await edit(stage, sharer('tcp', spec, key))).toEqual(SHARED)
+    expect(stage.facts.services.get('shop/udp')?.assignedCondition?.reason).toBe('Assigned')
+    expect(await edit(stage, sharer('sctp', spec, key))).toEqual(['sctp 192.0.2.0', ...SHARED])
+  })
+
+  test('part after the delay if only one changes, with a Warning', async () => {
+    const stage = await start()
+    expect(await edit(stage, sharer('udp', LOCAL))).toEqual(['tcp 192.0.2.0', 'udp 192.0.2.1'])
+    expect(listWarnings(stage)).toEqual(expect.arrayContaining(['PoolJustGone', 'ClearAssignment']))
+  })
+
+  test('part at once if one takes the port of the other', async () => {
+    const stage = await start()
+    await stage.apply([sharer('udp', { ...LOCAL, ports: [{ port: 53, protocol: 'TCP' }] })], 1_000)
+    expect(listIps(stage)).toEqual(['tcp 192.0.2.0', 'udp 192.0.2.1'])
   })
 })

@@ -58,6 +58,8 @@ export interface Occupancy {
   readonly services: ReadonlySet<ServiceKey>
   /** The Service that uses each port. */
   readonly ports: ReadonlyMap<PortText, ServiceKey>
+  /** The group to which all holders have changed, while their claim still records the former one. They keep the address together. */
+  readonly newGroup?: string | undefined
 }
 
 /**
@@ -86,10 +88,12 @@ export function occupancyOf(
   })
   for (const service of existingHolders) add(service.key, service.ports)
 
-  // If the only holder has changed its group, nobody may join until the claim records that.
+  // If all holders have changed their group alike, nobody may join until the claim records that.
   let group = groupOfClaim(claim?.sharing)
-  const [first] = existingHolders
-  if (first !== undefined && claim?.holders.length === 1 && sharingGroup(first) !== group) group = undefined
+  const groups = new Set(existingHolders.map(sharingGroup))
+  const hasChanged = existingHolders.length === claim?.holders.length && groups.size === 1 && !groups.has(group)
+  const [newGroup] = hasChanged ? groups : []
+  if (hasChanged) group = undefined
 
   for (const key of [...plannedFor, ...shownBy]) {
     const service = serviceOf(key)
@@ -99,7 +103,7 @@ export function occupancyOf(
     else if (service === undefined || !fits(service, { group, services, ports })) continue
     add(key, service?.ports ?? [])
   }
-  return { group, services, ports }
+  return { group, services, ports, ...(newGroup !== undefined && { newGroup }) }
 }
 
 function fits(service: ServiceView, { group, services, ports }: Occupancy): boolean {
@@ -128,7 +132,9 @@ export function whyNotShared(
   return whyCannotJoin(ip, service, occupancy())
 }
 
-function whyCannotJoin(ip: Ip, service: ServiceView, { group, services, ports }: Occupancy): Refusal | undefined {
+function whyCannotJoin(ip: Ip, service: ServiceView, occupancy: Occupancy): Refusal | undefined {
+  const { services, ports, newGroup } = occupancy
+  const group = occupancy.group ?? (services.has(service.key) ? newGroup : undefined)
   const others = [...services].filter((key) => key !== service.key)
   const [by] = others
   if (by === undefined) return undefined
@@ -171,6 +177,11 @@ export function isRecorded({ sharing, holders }: ClaimView, service: ServiceView
   const present = claimTerms(service)
   const recorded = holders.find(({ uid }) => uid === service.uid)
   return isSameSharing(sharing, present.sharing) && recorded?.ports.join() === present.ports.join()
+}
+
+/** Whether the claim has several holders, and this one no longer has the sharing key and backends that it records. */
+export function hasLeftSharing({ sharing, holders }: ClaimView, service: ServiceView): boolean {
+  return holders.length > 1 && !isSameSharing(sharing, claimTerms(service).sharing)
 }
 
 /** Returns the holders that need no new plan when a shared claim changes from `a` to `b`, because nothing has changed for them. */

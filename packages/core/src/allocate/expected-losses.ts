@@ -5,6 +5,8 @@
 import { type Family, familyOf, type Ip } from '@clarion/inet'
 import type { AddressIndex } from '../addresses/address-index.ts'
 import type { Granted, Kept, Refused } from '../addresses/decision.ts'
+import { hasLeftSharing, isHeldBy } from '../addresses/sharing.ts'
+import type { ClaimView, ServiceView } from '../facts.ts'
 
 /** What would happen to a Service if nothing were held. */
 export interface Move {
@@ -28,4 +30,14 @@ export function followsRange(move: Move, index: AddressIndex): boolean {
   const replaced = findReplacedFamilies(move, index)
   const { changingFamilies = [] } = index.pools?.get(move.from ?? '')?.view ?? {}
   return replaced.length > 0 && replaced.every((family) => changingFamilies.includes(family))
+}
+
+/**
+ * Whether the Service shares an address, and its owner has changed its sharing key, externalTrafficPolicy or selector. The other sharers may
+ * be about to get the same edit, as in the upgrade of their chart. A clash of ports must not wait, because it takes their traffic.
+ */
+export function awaitsOtherSharers(service: ServiceView, index: AddressIndex): boolean {
+  const hasClash = ({ holders }: ClaimView) =>
+    holders.some(({ uid, ports }) => uid !== service.uid && ports.some((port) => service.ports.includes(port)))
+  return index.claimsOf(service.key).some((claim) => hasLeftSharing(claim, service) && isHeldBy(claim, service) && !hasClash(claim))
 }

@@ -12,7 +12,7 @@ export function lossWarning(service: ServiceView, kept: KeptFromLoss, namespace:
   if (kept.why === 'PoolJustGone')
     return warning(
       kept.why,
-      `The Service keeps its IP for now: ${describeKept(service, kept)}. To prevent that, ${KEEP_HELD_IPS.OutsidePools}.`,
+      `The Service keeps its IP for now: ${describeKept(service, kept)}. To prevent that, undo the change.`,
     )
   const { cause, because, token, scope, replacedFamilies = [], unmet } = kept
   const sentences = [
@@ -24,9 +24,7 @@ export function lossWarning(service: ServiceView, kept: KeptFromLoss, namespace:
   if (cause === 'OutsidePools') {
     if (unmet === undefined) sentences.push(adviseMove(service))
     if (replacedFamilies.length > 0) sentences.push(adviseFollowing(replacedFamilies))
-    sentences.push(
-      `If the change is intended, an administrator confirms it for ${scope}: ${confirmCommand(namespace, token)}`,
-    )
+    sentences.push(`If the change is intended, an administrator confirms it for ${scope}: ${confirmCommand(namespace, token)}`)
   }
   return warning(kept.why, sentences.join(' '))
 }
