@@ -24,6 +24,8 @@ const RESERVATION_REQUEST = 'clarion.dev/reservation'
 const WEB_SERVICES = 12
 const TEAM_SERVICES = 6
 const TEAM_AGE_MS = 2 * 3_600_000
+/** These Services have had IPs of the pool before. A first IP would be young, however old its Service is. */
+const TEAM_ANNOTATIONS = { [POOL_REQUEST]: 'team', 'metallb.io/ip-allocated-from-pool': 'team' }
 const TEAM_POOL = `${NAMESPACE}/team`
 const SOLO_POOL = `${NAMESPACE}/solo`
 const SOLO_RANGE = '10.4.0.0/29'
@@ -62,7 +64,7 @@ export class Operator {
       admin.create('BGPPeer', `${NAMESPACE}/router`, { spec: { myASN: 64_512, peerASN: 64_500, peerAddress: '10.0.0.254' } })
       admin.create('BGPAdvertisement', `${NAMESPACE}/all`, { spec: {} })
     }
-    for (let i = 0; i < TEAM_SERVICES; i++) this.#addService(`team-${i}`, { [POOL_REQUEST]: 'team' })
+    for (let i = 0; i < TEAM_SERVICES; i++) this.#addService(`team-${i}`, TEAM_ANNOTATIONS)
     this.#cluster.clock.sleep(TEAM_AGE_MS)
     for (let i = 1; i < WEB_SERVICES - 2; i++) this.#addWebService(i)
     this.#addService('solo', { [POOL_REQUEST]: 'solo' })

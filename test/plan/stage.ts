@@ -54,6 +54,7 @@ export interface Stage {
   readonly admin: SimAdmin
   readonly facts: ClusterFacts
   decisions(): ReadonlyMap<ServiceKey, Decision>
+  listEvents(): readonly PlainObject[]
   now(): number
   /** Applies the manifests together, and lets time pass. */
   apply(manifests: readonly Manifest[], ms?: number): Promise<void>
@@ -79,7 +80,9 @@ export function openStage({ beforeWrite, onLog = () => {} }: StageOptions = {}):
   const cluster = api.openForController(clock, log)
   const perform: typeof cluster.perform = (effect, isCurrent) => {
     beforeWrite?.()
-    return cluster.perform(effect, isCurrent)
+    // A Service from before the clock began stands for one that has had its IP ever since, and not for one that was pending.
+    const isFirstOfOld = 'origin' in effect && effect.origin === 'first' && (facts.services.get(effect.service)?.created ?? 0) < 0
+    return cluster.perform(isFirstOfOld ? { ...effect, origin: undefined } : effect, isCurrent)
   }
   let controller: SimController | undefined
   void cluster.synced.then(() => {
@@ -90,6 +93,7 @@ export function openStage({ beforeWrite, onLog = () => {} }: StageOptions = {}):
     facts,
     admin: api.admin,
     decisions: () => controller?.decisions() ?? new Map(),
+    listEvents: () => api.server.all('events'),
     now: clock.now,
     async apply(manifests, ms = SETTLED_MS) {
       for (const { claim, ...manifest } of manifests) {

@@ -20,7 +20,7 @@ const settle = () => sim.after(1_000)
 const addPool = (name: string, ...addresses: readonly string[]) =>
   sim.api.write(`pool-${name}.yaml`, manifests.poolYaml(name, { addresses }))
 const removePool = (name: string) => sim.api.write(`pool-${name}.yaml`, undefined)
-/** All Services are two hours old, and so established. */
+/** All Services are two hours old. */
 const addService = (name: string, words: manifests.ServiceWords = {}) =>
   sim.api.write(`service-${name}.yaml`, manifests.serviceYaml(`shop/${name}`, { ...words, createdAt: 0 }))
 const removeService = (name: string) => sim.api.write(`service-${name}.yaml`, undefined)
@@ -56,6 +56,7 @@ describe('mass release', () => {
     for (const name of NAMES) addService(name)
     sim.startController()
     await settle()
+    sim.clock.sleep(3_700_000) // A first IP is young for an hour.
     expect(shown()).toEqual(allOfThem)
   })
 
@@ -86,18 +87,18 @@ describe('mass release', () => {
   test('the Warning of each held Service has the command that confirms the release, also after the hold has shrunk', async () => {
     addPool('web', '198.51.100.1-198.51.100.9')
     await sim.after(5_000)
-    removeService('a')
-    await sim.after(12_000)
+    removeService('f')
+    await sim.after(22_000)
     const message = warned().findLast(({ service }) => service === 'shop/b')?.message ?? ''
     expect([warned().length, message]).toEqual([11, expect.stringMatching(/no pool offers the address any more\..*address-pool/)])
     confirm(/kubectl annotate namespace metallb-system clarion.dev\/confirm-release=(\w+) --overwrite$/.exec(message)?.[1] ?? '')
     await settle()
-    expect(shown()).toEqual(NAMES.slice(1).map((name, i) => `${name} 198.51.100.${i + 1}`))
+    expect(shown()).toEqual(NAMES.slice(0, -1).map((name, i) => `${name} 198.51.100.${i + 1}`))
     expect([...logged('ipChanged'), ...logged('ipReleased')].filter(({ fields }) => fields.service === 'shop/b')).toMatchObject([
-      { fields: { from: ['192.0.2.2'], to: ['198.51.100.1'] } },
+      { fields: { from: ['192.0.2.2'], to: ['198.51.100.2'] } },
       { fields: { ip: '192.0.2.2' } },
     ])
-    expect(logged('ipReleased')[0]).toMatchObject({ fields: { service: 'shop/a', ip: '192.0.2.1' } })
+    expect(logged('ipReleased')[0]).toMatchObject({ fields: { service: 'shop/f', ip: '192.0.2.6' } })
   })
 
   test('the next hold warns the same Services again', async () => {
@@ -121,7 +122,7 @@ describe('mass release', () => {
     removePool('web')
     await settle()
     confirm('00000000')
-    await settle()
+    await sim.after(10_000)
     expect(shown()).toEqual(allOfThem)
     confirm(token())
     await settle()
@@ -195,7 +196,7 @@ describe('mass release', () => {
     const before = token()
     for (const name of ['a', 'b', 'c']) removeService(name)
     await sim.after(2_000)
-    expect(token()).not.toBe(before)
+    expect([token(), state()]).toEqual([before, expect.stringContaining('3 of the Services')])
     addPool('more', '198.51.100.1-198.51.100.9')
     await sim.after(20_000)
     sim.startController()

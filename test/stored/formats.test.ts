@@ -109,6 +109,14 @@ test('a claim of 0.15 records the request of its holder', () => {
   expect(claims.at(-1)?.holders).toMatchObject([{ met: { reservation: 'vip' } }])
 })
 
+test('claims of 0.17 record how their holders came by the IP', () => {
+  const stored = itemsOf('claim-origins-0.17', 'AddressClaim')
+  const created = Date.parse('2027-01-09T03:00:00Z')
+  expect(stored.map(claimOf)).toMatchObject([{ created, holders: [{ origin: 'first' }] }, { holders: [{ origin: 'backup' }] }])
+  // A backup tool drops the status. The claim then counts as restored, which outweighs the mark `first`.
+  expect(stored.map(({ status, ...object }) => claimOf(object).restoredAt)).toEqual([created, created])
+})
+
 test('the notes of a restore and of a move, of 0.15', () => {
   const [claim] = itemsOf('objects-0.15', 'AddressClaim').map(claimOf) as [ClaimView]
   expect(withRestoreNotes({ ...claim, uid: 'uid-of-claim' }, read('restore-notes-0.15'))).toMatchObject({

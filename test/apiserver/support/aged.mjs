@@ -1,12 +1,16 @@
-// Makes a program read Services as a year old, so that they are established. No API server accepts an older creationTimestamp.
+// Makes a program read Services and their AddressClaims as a year old, so that they are established. No API server accepts an older creationTimestamp.
 // Imported as `aged.mjs?prefix=web`, it ages only the Services whose names begin so.
 const prefix = new URL(import.meta.url).searchParams.get('prefix') ?? ''
 const parse = JSON.parse
 
+const yearEarlier = (time) => time.replace(/^\d{4}/, (year) => year - 1)
+
 function age(object) {
   const { metadata, spec } = object ?? {}
-  if (spec?.type !== 'LoadBalancer' || !metadata?.creationTimestamp || !metadata.name.startsWith(prefix)) return
-  metadata.creationTimestamp = metadata.creationTimestamp.replace(/^\d{4}/, (year) => year - 1)
+  const name = spec?.type === 'LoadBalancer' ? metadata?.name : spec?.holders?.[0]?.name
+  if (!metadata?.creationTimestamp || !name?.startsWith(prefix)) return
+  if (spec.holders && object.status?.since) object.status.since = yearEarlier(object.status.since)
+  metadata.creationTimestamp = yearEarlier(metadata.creationTimestamp)
 }
 
 JSON.parse = (text, reviver) => {

@@ -24,8 +24,9 @@ export function applyToClaim(
 ): ClaimView | undefined | EffectRefusal {
   if (effect.do === 'claim-address') {
     if (claim !== undefined) return 'AlreadyExists'
-    const { address, pool, sharing } = effect
-    return { address, pool, sharing, holders: [holderFor(effect)], uid: resourceVersion, resourceVersion, ...ASSIGNED }
+    const { address, pool, sharing, origin } = effect
+    const identity = { uid: resourceVersion, resourceVersion, ...(origin && { created: now }) }
+    return { address, pool, sharing, holders: [holderFor(effect)], ...identity, ...ASSIGNED }
   }
   if (claim === undefined) return 'NotFound'
   const written = { ...claim, resourceVersion }

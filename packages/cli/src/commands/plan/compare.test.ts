@@ -24,7 +24,7 @@ const OPTIONS = {
   lbClass: undefined,
   ignoreExcludeLB: false,
   unread: new Map(),
-  now: 0, // No Service is older than an hour.
+  now: Date.parse('2026-01-01T00:00:00Z'), // The Services of the cluster are young.
 }
 
 const planned = async (live: string, folder: string, prune = false) => {
