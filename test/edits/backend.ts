@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import type { ClusterFacts } from '@clarion/cluster'
 import type { Ip } from '@clarion/inet'
-import type { Kind, PlainObject } from '@clarion/kinds'
+import { type Kind, type PlainObject, textAt } from '@clarion/kinds'
 import { type ControllerProcess, SimApiCluster, type SpeakerProcess } from '@clarion/lab/sim/api/cluster'
 import { followFacts, keyOf } from '@clarion/lab/sim/api/instant-api'
 import type { SimLine } from '@clarion/lab/sim/log'
@@ -18,31 +18,29 @@ export interface Backend {
   readonly facts: ClusterFacts
   /** The programs' log lines so far. */
   readonly lines: readonly SimLine[]
+  /** Creates the old Services, lets the controller assign their IPs, and hours later creates the young ones. */
+  install(): Promise<void>
   write(write: Write): void
   /** The listener gets each further write of the controller. */
   onWrite(listener: (write: object) => void): void
   answering(node: string): ReadonlyMap<Ip, unknown> | undefined
   /** Returns the controller's ConfigurationState. */
   readState(): PlainObject | undefined
+  /** Returns the Events about Services. */
+  listEvents(): readonly PlainObject[]
   /** Kills the controller, and starts another one. */
   restartController(): void
   /** Resolves when the controller may write. */
   awaitLeader(): Promise<void>
 }
 
+const FIRST_ASSIGNMENTS_MS = 5_000
 const ESTABLISHED_AGE_MS = 2 * 3_600_000
 /** A new controller waits for the Lease of a killed one to expire. */
 const MAX_ELECTION_MS = 20_000
 
 const listEndpoints = ({ services }: Site): readonly string[] =>
   Object.entries(services).map(([name, { namespace }]) => endpointsYaml(`${namespace}/${name}`, [NODES[0]]))
-
-function install(site: Site, clock: VirtualClock, write: (write: Write) => void): void {
-  const { old, young } = splitByAge(site)
-  for (const manifest of old) write({ verb: 'apply', manifest })
-  clock.sleep(ESTABLISHED_AGE_MS)
-  for (const manifest of young) write({ verb: 'apply', manifest })
-}
 
 export function openBackend(site: Site): Backend {
   const lines: SimLine[] = []
@@ -54,13 +52,23 @@ export function openBackend(site: Site): Backend {
     if (verb === 'apply') admin.apply(manifest.kind as Kind, keyOf(object), object)
     else admin.delete(manifest.kind as Kind, keyOf(object))
   }
-  install(site, clock, write)
-  for (const text of listEndpoints(site)) write({ verb: 'apply', manifest: parse(text) })
+  const { old, young } = splitByAge(site)
+  for (const manifest of old) write({ verb: 'apply', manifest })
   let controller: ControllerProcess = cluster.startController()
-  const speakers = new Map<string, SpeakerProcess>(
-    cluster.nodes.map((node) => [node.name, cluster.startSpeaker(node, ['--fast-failure-detection=false'], false)]),
-  )
+  const speakers = new Map<string, SpeakerProcess>()
   return {
+    async install() {
+      await clock.pass(FIRST_ASSIGNMENTS_MS)
+      controller.kill()
+      clock.sleep(ESTABLISHED_AGE_MS)
+      for (const manifest of young) write({ verb: 'apply', manifest })
+      for (const text of listEndpoints(site)) write({ verb: 'apply', manifest: parse(text) })
+      controller = cluster.startController()
+      for (const node of cluster.nodes)
+        speakers.set(node.name, cluster.startSpeaker(node, ['--fast-failure-detection=false'], false))
+      await this.awaitLeader()
+    },
+    listEvents: () => server.all('events').filter((event) => textAt(event, 'involvedObject', 'kind') === 'Service'),
     clock,
     facts,
     lines,

@@ -199,19 +199,41 @@ describe('a typo in the range of a pool with one established Service', () => {
   }
 
   test('is confirmed in the same commit with the token of the plan', async () => {
-    const { stage } = await open()
+    const { stage, before } = await open()
     const { holdToken } = stage.plan([TYPO])
     expect(stage.plan([confirm(holdToken), TYPO])).toMatchObject({
       hold: null,
       changes: [{ change: 'Moved' }, { change: 'Moved' }],
     })
-    await stage.apply([confirm(holdToken), TYPO], 1_000)
+    await stage.apply([confirm(holdToken), TYPO], 9_000)
+    expect(listIps(stage)).toEqual(before)
+    await stage.apply([], 2_000)
     expect(listIps(stage)).toEqual(['192.0.3.0', '192.0.3.1'])
+  })
+
+  test('keeps its token when a young Service comes', async () => {
+    const { stage } = await open()
+    const { holdToken } = stage.plan([TYPO])
+    await stage.apply([service('c')])
+    await stage.apply([confirm(holdToken), TYPO])
+    expect(listIps(stage)).toEqual(['192.0.3.0', '192.0.3.1', '192.0.3.2'])
+  })
+
+  test('answers a confirmation that matches nothing, and its events advise only the present token', async () => {
+    const { stage } = await open()
+    await stage.apply([TYPO])
+    const former = findToken(stage)
+    await stage.apply([pool('lan', NEW.spec)])
+    await stage.apply([confirm(former)])
+    const events = stage.listEvents().filter(({ type }) => type === 'Warning')
+    expect(events.at(-1)?.reason).toBe('ConfirmationUnmatched')
+    expect(readSummary(stage)).toContain('does not match this hold')
+    expect(new Set(JSON.stringify(events).match(/(?<=confirm-release(=|: ))\w+/g))).toEqual(new Set([findToken(stage)]))
   })
 
   test('gets no token from the plan if that depends on the order of the edits', async () => {
     const { stage } = await open()
-    const report = stage.plan([TYPO, service('c')])
+    const report = stage.plan([TYPO, team('192.0.2.32/28'), ofTeam('c')])
     expect([report.hold, report.holdToken]).toEqual([
       expect.stringContaining('token that the controller then reports'),
       undefined,
@@ -252,4 +274,65 @@ test('a range moves to another pool in two commits, a day apart', async () => {
   await stage.apply([pool('lan', { addresses: ['192.0.2.32/27'] })], 86_400_000)
   await stage.apply([pool('new', { addresses: ['198.51.100.0/26', '192.0.2.0/27'] })])
   expect([listIps(stage), findToken(stage), readCondition(stage)?.message]).toEqual([before, undefined, '192.0.2.0 of pool new'])
+})
+
+test('the token of a plan leaves alone what a mistyped label holds', async () => {
+  const inNew = annotated({ 'metallb.io/address-pool': 'new' })
+  const { stage } = await start(forApp('web'), NEW, labelled('web')('a'), inNew('b'))
+  await stage.apply([labelled('wep')('a')])
+  const shrunk = pool('new', { addresses: ['198.51.100.32/27'] })
+  const { holdToken, afterConfirmation } = stage.plan([shrunk])
+  expect(afterConfirmation.map(({ service, change }) => `${service} ${change}`).sort()).toEqual(['shop/a Held', 'shop/b Moved'])
+  await stage.apply([shrunk, confirm(holdToken)])
+  expect([listIps(stage), readCondition(stage)?.reason]).toEqual([['192.0.2.0', '198.51.100.32'], 'MassReleaseHeld'])
+})
+
+describe('the plan and the controller agree on who is established', () => {
+  /** Returns what the plan says about the first Service, and the IP that it has after the edit. */
+  async function predictAndApply(stage: Stage, ...manifests: Manifest[]) {
+    const { changes } = stage.plan(manifests)
+    await stage.apply(manifests)
+    return [changes.find(({ service }) => service === 'shop/a')?.change, listIps(stage)[0]]
+  }
+  const renumbered = (network: string, annotations = {}) => pool('lan', { addresses: [`${network}.0/26`] }, { annotations })
+
+  test('a Service that was pending for a day follows the correction of its first pool, and is established after that move', async () => {
+    const stage = openStage()
+    await stage.apply([service('a')], 86_400_000)
+    await stage.apply([LAN])
+    expect(await predictAndApply(stage, renumbered('192.0.3'))).toEqual(['Moved', '192.0.3.0'])
+    expect(await predictAndApply(stage, renumbered('192.0.4'))).toEqual(['Held', '192.0.3.0'])
+  })
+
+  test('its first IP is established after an hour', async () => {
+    const stage = openStage()
+    await stage.apply([service('a')], 86_400_000)
+    await stage.apply([LAN], 3_700_000)
+    expect(await predictAndApply(stage, renumbered('192.0.3'))).toEqual(['Held', '192.0.2.0'])
+  })
+
+  test('a Service that is restored before its claim is established', async () => {
+    const { stage } = await start(LAN)
+    const backup = JSON.stringify({ service: 'shop/a', ips: ['192.0.2.7'] })
+    await stage.apply([annotated({ 'status.clarion.dev/backup': backup })('a')])
+    expect(await predictAndApply(stage, renumbered('192.0.3'))).toEqual(['Held', '192.0.2.7'])
+  })
+
+  test('an established Service follows a changing range', async () => {
+    const changing = { 'clarion.dev/changing-range': 'IPv6, IPv4' }
+    const { stage } = await start(renumbered('192.0.2', changing), service('a'))
+    expect(await predictAndApply(stage, renumbered('192.0.3', changing))).toEqual(['Moved', '192.0.3.0'])
+  })
+
+  test('an established Service follows its label to a pool that announces it, and back', async () => {
+    const side = (app: string, addresses: readonly string[]) => {
+      const serviceSelectors = [{ matchLabels: { app } }]
+      const own = pool(app, { addresses, serviceAllocation: { serviceSelectors } })
+      return [own, { ...own, kind: 'L2Advertisement', spec: { ipAddressPools: [app], serviceSelectors } }]
+    }
+    const { stage } = await start(...side('out', ['192.0.2.0/26']), ...side('in', ['198.51.100.0/26']), labelled('out')('a'))
+    expect(await predictAndApply(stage, labelled('in')('a'))).toEqual(['Moved', '198.51.100.0'])
+    expect(await predictAndApply(stage, labelled('uot')('a'))).toEqual(['Held', '198.51.100.0'])
+    expect(await predictAndApply(stage, labelled('out')('a'))).toEqual(['Moved', '192.0.2.0'])
+  })
 })

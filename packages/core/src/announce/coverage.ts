@@ -29,7 +29,10 @@ type Covering = Pick<AdvertisementView, 'name' | 'pools' | 'serviceSelectors'>
 export function coverage(
   { labels }: Pick<ServiceView, 'labels'>,
   pool: string,
-  { l2Advertisements, bgp }: Pick<Configuration, 'l2Advertisements' | 'bgp'>,
+  {
+    l2Advertisements,
+    bgp,
+  }: Pick<Configuration, 'l2Advertisements'> & { readonly bgp: { readonly advertisements: readonly Covering[] } | undefined },
 ): Coverage | undefined {
   const l2 = select('L2Advertisement', l2Advertisements, pool, labels)
   if (l2.selecting.length > 0) return { by: 'L2', pool, advertisements: l2.selecting, others: [] }

@@ -77,7 +77,7 @@ function requirementText({ key, operator, values }: SelectorRequirement): string
 }
 
 /** Whether the labels meet all requirements. As in Kubernetes, NotIn also matches an object that lacks the label. */
-export function matches(selector: Selector, labels: ReadonlyMap<string, string>): boolean {
+export function matches(selector: Pick<Selector, 'requirements'>, labels: ReadonlyMap<string, string>): boolean {
   return selector.requirements.every((requirement) => holds(requirement, labels.get(requirement.key)))
 }
 

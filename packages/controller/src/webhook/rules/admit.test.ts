@@ -31,6 +31,7 @@ const allocatorOf = (views: readonly ServiceView[]) => ({
     reservations: new Map(),
     quotas: new Map(),
     nodes: new Map(),
+    config: { pools: [], l2Advertisements: [], bgp: undefined },
   },
   lbClass: undefined,
   namespace: HOME,
@@ -197,7 +198,21 @@ describe('a change of a pool in use', () => {
       expect.stringContaining('for shop/a the address would be lost, so the controller holds this change'),
       command,
     ])
-    expect(admit(update(first, second), context(listsOf(first), { allocator })).warnings).toEqual([command])
+    expect(admit(update(first, second), context(listsOf(first), { allocator })).warnings).toEqual([
+      command,
+      expect.stringContaining('that command releases the addresses of shop/a'),
+    ])
+  })
+
+  test('names a command that leaves alone what an earlier change of another pool holds', () => {
+    const old = (name: string, ip: string, from: string) => service({ name, ips: [ip], from, created: -86_400_000 })
+    const findCommand = (...views: ServiceView[]) => {
+      const allocator = { ...allocatorOf(views), facts: { ...allocatorOf(views).facts, claims: new Map() } }
+      return admit(update(WEB, pool('web', '192.0.2.4/30')), context(listsOf(WEB), { allocator })).warnings
+    }
+    const alone = findCommand(old('a', '192.0.2.0', 'web'))
+    expect(alone.at(-1)).toContain('confirm-release')
+    expect(findCommand(old('a', '192.0.2.0', 'web'), old('b', '203.0.113.1', 'gone'))).toEqual(alone)
   })
 
   test('that renames it warns only of Services that request the old name', () => {
