@@ -91,7 +91,7 @@ describe('the pool CRD deleted under assigned Services', { timeout: 180_000 }, (
     await served()
     await stage.makePool('web', POOL)
     await stage.makeService('later')
-    assert.equal(await stage.assigned('later'), freed)
+    assert.notEqual(await stage.assigned('later'), freed) // That IP is in its cool-down.
     await stage.stateSays('controller', 'Valid', /^$/)
     const since = serviceWrites().slice(written)
     assert.deepEqual([...new Set(since.map(({ key }) => key))], ['default/later'])
