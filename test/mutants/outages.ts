@@ -63,8 +63,8 @@ export const OUTAGE_MUTANTS: readonly Mutant[] = [
   {
     name: 'pods are marked while the watch of EndpointSlices is broken',
     file: 'packages/kube/src/marking-port.ts',
-    find: 'this.staleKinds().length > 0 ||',
-    replace: 'this.staleKinds().length > 0 &&',
+    find: '!isCurrent(this.#health) ||',
+    replace: '!isCurrent(this.#health) &&',
     tests,
   },
 ]
