@@ -90,8 +90,8 @@ export const ALLOCATION_MUTANTS: readonly Mutant[] = [
   {
     name: 'a plan sees the externalIPs of all edits from its start',
     file: 'packages/cli/src/predict/simulation.ts',
-    find: '{ ...this.#scene.after, services, ',
-    replace: '{ ...this.#scene.after, ',
+    find: '{ nodes, serviceCidrs, services }',
+    replace: '{ nodes, serviceCidrs, services: after.services }',
     tests: ['test/plan/prediction'],
   },
   {
