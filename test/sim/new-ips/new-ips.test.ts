@@ -30,6 +30,16 @@ describe('a machine has the IP that the controller chooses', () => {
     expect([markOf(site, 'web'), site.sim.facts.declines?.size]).toEqual([undefined, 0])
   })
 
+  test('the nodes stall during the probe', async () => {
+    const site = await open()
+    site.addMachine([v4(128)])
+    site.create('web')
+    await site.sim.after(10)
+    site.sim.clock.sleep(250)
+    await site.sim.after(2_000)
+    expect([site.servedAt('web'), [...site.announced.keys()]]).toEqual([[v4(129)], [v4(129)]])
+  })
+
   test('a Service without a pod moves at once too', async () => {
     const site = await open()
     site.addMachine([v4(128)])
