@@ -4,27 +4,25 @@ import { join } from 'node:path'
 import { test } from 'node:test'
 import { NAMESPACE } from '@clarion/lab/cluster/manifests'
 import { earlierRelease, whyNoRelease } from '@clarion/lab/cluster/release'
-import { nodeProgram, start } from '@clarion/lab/machine/processes'
+import { nodeProgram, type Program, start } from '@clarion/lab/machine/processes'
+import { textAt } from '../../../packages/kinds/src/plain.ts'
 import { statusAddresses } from '../allocation/assignments.ts'
 import { nameOf, RESERVATIONS_AT } from '../allocation/backup.ts'
-import { MERGE, serviceObject } from '../support/lane.ts'
-import { ALL_SERVICES, openStage, POOLS_AT } from '../support/stage.ts'
+import { MERGE, METALLB_AT } from '../support/lane.ts'
+import { ALL_SERVICES, openStage, STATES_AT } from '../support/stage.ts'
 
-const SHARED = { 'metallb.io/allow-shared-ip': 'true' }
+const MARK = 'status.clarion.dev/new-ips'
 const OF_LAST_RELEASE = {
-  network: '192.0.2.0',
-  gateway: '192.0.2.1',
-  router: '192.0.2.2',
-  bound: '192.0.2.3',
-  host: '192.0.2.4',
-  guest: '192.0.2.4',
-  node: '192.0.2.5',
-  unsynced: '198.51.100.8',
+  doubled: '192.0.2.16', // A Service of another class shows it too.
+  declined: '192.0.2.17', // A speaker reports another machine.
+  node: '192.0.2.21',
+  team: '192.0.2.24',
 }
+const OF_THIS_RELEASE = { marked: '192.0.2.18' } // Its mark outlives the rollback.
 
 test('no Service changes its IP', { skip: whyNoRelease() ?? false, timeout: 300_000 }, async (t) => {
   const { dist } = earlierRelease(console.log)
-  const stage = await openStage(['192.0.2.0-192.0.2.5'])
+  const stage = await openStage(['192.0.2.16/28'])
   t.after(() => stage.end())
   const { lane, witness } = stage
   const flags = [
@@ -41,45 +39,61 @@ test('no Service changes its IP', { skip: whyNoRelease() ?? false, timeout: 300_
 
   await lane.admin('POST', '/api/v1/nodes', {
     metadata: { name: 'n1' },
-    status: { addresses: [{ type: 'InternalIP', address: '192.0.2.5' }] },
-  })
-  await lane.admin('POST', '/api/v1/namespaces', { metadata: { name: 'guests' } })
-  await lane.admin('POST', `/apis/metallb.io/v1beta2/namespaces/${NAMESPACE}/bgppeers`, {
-    apiVersion: 'metallb.io/v1beta2',
-    kind: 'BGPPeer',
-    metadata: { name: 'tor' },
-    spec: { myASN: 64_512, peerASN: 64_500, peerAddress: '192.0.2.2' },
+    status: { addresses: [{ type: 'InternalIP', address: OF_LAST_RELEASE.node }] },
   })
   await lane.admin('POST', RESERVATIONS_AT, {
     apiVersion: 'clarion.dev/v1alpha1',
     kind: 'AddressReservation',
-    metadata: { name: 'dmz' },
-    spec: { mode: 'Static', addresses: ['203.0.113.8'], autoBind: [{ namespace: 'default', name: 'bound' }] },
+    metadata: { name: 'team' },
+    spec: { mode: 'Static', addresses: ['192.0.2.24/30'], autoBind: [{ namespace: 'default', name: 'team' }] },
   })
-  await stage.makePool('tagged', ['198.51.100.8/30'], { autoAssign: false })
+  await lane.admin('POST', `${METALLB_AT}/l2advertisements`, {
+    apiVersion: 'metallb.io/v1beta1',
+    kind: 'L2Advertisement',
+    metadata: { name: 'all' },
+  })
   await stage.makePool('spare', ['198.51.100.16/30'], { autoAssign: false })
-  await lane.admin('PATCH', `${POOLS_AT}/tagged`, { metadata: { annotations: { 'clarion.dev/netbox-tag': 'prod' } } }, MERGE)
+  await stage.makeService('foreign', { loadBalancerClass: 'example.org/old' })
+  await stage.setStatus('foreign', [OF_LAST_RELEASE.doubled])
+  await lane.admin('POST', STATES_AT, {
+    apiVersion: 'metallb.io/v1beta1',
+    kind: 'ConfigurationState',
+    metadata: { name: 'speaker-n1' },
+  })
+  const decline = (ip: string, at: number) => {
+    const type = `declined.clarion.dev/v4-${ip.replaceAll('.', '-')}`
+    const condition = { type, status: 'True', reason: 'AnsweredBy:02:00:00:00:00:99', message: '' }
+    const conditions = [{ ...condition, lastTransitionTime: new Date(at).toISOString() }]
+    return lane.admin('PATCH', `${STATES_AT}/speaker-n1/status`, { status: { conditions } }, MERGE)
+  }
 
-  let controller = startLast()
-  for (const name of ['network', 'gateway', 'router', 'bound']) await serve(name)
-  await serve('host', {}, SHARED)
-  const guest = { ...serviceObject('guest', { ports: [{ port: 443 }] }), metadata: { name: 'guest', annotations: SHARED } }
-  await lane.admin('POST', '/api/v1/namespaces/guests/services', guest)
-  await serve('node')
-  await serve('unsynced', {}, { 'metallb.io/address-pool': 'tagged' })
-  await witness.until('the guest to have its IP', () => stage.services().every((one) => statusAddresses(one).length > 0))
-
-  for (const [turn, startNext] of [() => stage.programs.controller(), startLast].entries()) {
+  let controller: Pick<Program, 'stop'> = startLast()
+  let turns = 0
+  const switchTo = async (startNext: () => typeof controller | Promise<typeof controller>) => {
     await controller.stop()
     controller = await startNext()
-    await serve(`later-${turn}`, {}, { 'metallb.io/address-pool': 'spare' })
+    await serve(`later-${turns++}`, {}, { 'metallb.io/address-pool': 'spare' })
   }
+  for (const name of ['doubled', 'declined', 'team']) await serve(name)
+  await serve('node', {}, { 'metallb.io/loadBalancerIPs': OF_LAST_RELEASE.node })
+  await decline(OF_LAST_RELEASE.declined, Date.now())
+
+  await switchTo(() => stage.programs.controller())
+  await serve('marked')
+  await switchTo(startLast)
+  // The mark is aged by an edit, so that the test need not wait for its end.
+  const mark = JSON.parse(textAt(stage.service('marked'), 'metadata', 'annotations', MARK) ?? '')
+  await stage.edit('marked', {
+    metadata: { annotations: { [MARK]: JSON.stringify({ ...mark, at: new Date(Date.now() - 60_000) }) } },
+  })
+  await decline(OF_THIS_RELEASE.marked, Date.now())
+  await switchTo(() => stage.programs.controller())
+
+  const expectedIps = { ...OF_LAST_RELEASE, ...OF_THIS_RELEASE }
   const everShown = witness.writes.flatMap(({ path, object }) =>
-    path === ALL_SERVICES && nameOf(object) in OF_LAST_RELEASE
-      ? statusAddresses(object).map((ip) => `${nameOf(object)} ${ip}`)
-      : [],
+    path === ALL_SERVICES && nameOf(object) in expectedIps ? statusAddresses(object).map((ip) => `${nameOf(object)} ${ip}`) : [],
   )
-  const expected = Object.entries(OF_LAST_RELEASE).map((entry) => entry.join(' '))
+  const expected = Object.entries(expectedIps).map((entry) => entry.join(' '))
   assert.deepEqual([...new Set(everShown)].sort(), expected.toSorted())
   assert.ok(stage.services().every((one) => statusAddresses(one).length > 0))
 })
