@@ -70,6 +70,16 @@ test('a kept configuration of 0.16, with an edit during a hold', () => {
   })
 })
 
+test('a search of 0.17 for an IP that no other machine has', () => {
+  const objects = (kind: string) => itemsOf('new-ips-0.17', kind)
+  const [service] = objects('Service').map((object) => viewService(serviceSchema.parse(object)))
+  const [report] = objects('ConfigurationState').map((object) => viewSpeakerReport(configurationStateSchema.parse(object)))
+  const at = Date.parse('2027-01-09T03:00:05Z')
+  expect(service?.newIps).toEqual({ ips: ['10.0.0.129'], at, declined: [{ ip: '10.0.0.128', mac: '02:00:00:00:aa:01' }] })
+  expect(objects('AddressClaim').map((object) => claimOf(object).cooldown?.declinedTo)).toEqual(['02:00:00:00:aa:01', undefined])
+  expect(report?.declines).toEqual(new Map([['10.0.0.129', { macs: ['02:00:00:00:aa:02'], at }]]))
+})
+
 test('the facts that a speaker of 0.16 keeps for its restart', async () => {
   const facts = await readFacts(join(import.meta.dirname, 'speaker-0.16'), 'n1', Date.parse('2027-01-09T03:01:00Z'))
   expect(facts).toMatchObject({ entries: [{ address: '192.0.2.128', candidates: ['n2', 'n1'], scores: [100, 0] }] })
