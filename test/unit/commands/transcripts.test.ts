@@ -88,6 +88,34 @@ const TROUBLED = [
   service('classless', ['203.0.113.1'], { spec: { loadBalancerClass: null } }, 84),
 ]
 
+test('an IP that another machine has, until it is excluded', async () => {
+  const declined = object('AddressClaim', 'v4-192-0-2-129', {
+    metadata: { annotations: { 'status.clarion.dev/declined-to': '02:00:00:00:00:99' } },
+    spec: { address: '192.0.2.129', pool: 'lan', holders: [] },
+    status: { phase: 'Resting', since: LONG_AGO, restsUntil: '2100-01-01T00:00:00Z' },
+  })
+  install([...HEALTHY, declined])
+  await transcribe('addresses', 'explain 192.0.2.129', 'doctor --no-connect')
+  install([...HEALTHY, declined, object('AddressReservation', 'nas', { spec: { mode: 'Exclude', addresses: ['192.0.2.129'] } })])
+  for (const line of ['addresses', 'doctor --no-connect']) expect(await terminal.run(line)).not.toContain('02:00:00:00:00:99')
+})
+
+test('plan says that it cannot know the LAN, unless the new Service requests its IP', async () => {
+  install(HEALTHY)
+  const plan = (loadBalancerIP?: string) => {
+    const spec = {
+      type: 'LoadBalancer',
+      loadBalancerClass: CLASS,
+      ports: [{ port: 80 }],
+      ...(loadBalancerIP && { loadBalancerIP }),
+    }
+    terminal.write('new.yaml', object('Service', 'shop/new', { spec }))
+    return terminal.run('plan -f ~/new.yaml')
+  }
+  expect(await plan()).toContain('Not checked: what the LAN will answer')
+  expect(await plan('192.0.2.129')).not.toContain('LAN')
+})
+
 describe('a troubled cluster:', () => {
   beforeEach(() => install(TROUBLED))
 

@@ -56,7 +56,9 @@ export interface AddressPlan {
 export function planAddresses(index: AddressIndex): AddressPlan {
   const { reserved } = index.constraints
   // A reserved address stays `reserved` during an ordinary cooldown, because it is no more available to other Services than before.
-  const holdings = [...index.holdings()].filter(({ ip }) => !index.inCooldown.isOnlyReserved(ip))
+  // One that another machine has is shown as that, until it is excluded.
+  const isDeclined = (ip: Ip): boolean => index.inCooldown.declined.has(ip) && reserved.of(ip)?.mode !== 'Exclude'
+  const holdings = [...index.holdings()].filter(({ ip }) => !index.inCooldown.isOnlyReserved(ip) || isDeclined(ip))
   const held = Map.groupBy(holdings, ({ pool }) => pool)
   const heldIn = (pool: string | undefined) =>
     (held.get(pool) ?? []).map((holding) => stretchOfHolding(holding, reserved)).sort(compareSpans)

@@ -2,6 +2,7 @@
 
 import {
   anybodyServes,
+  type CooldownAddress,
   type Decision,
   findUnmatched,
   isLeftToOthers,
@@ -36,6 +37,8 @@ export interface Assignments extends Pick<Decided, 'config' | 'faults' | 'bgpFau
   readonly services: readonly ServiceView[]
   /** The objects that match no present pool. */
   readonly unmatched: readonly Unmatched[]
+  /** The IPs of pools that another machine has answered for, and that no reservation excludes yet. */
+  readonly declined: readonly CooldownAddress[]
   /** Why a Service does not get what it requests, by its key. */
   readonly refusals: ReadonlyMap<string, Reason>
   /** The Services that wait out the release delay, each with the controller's message about that. */
@@ -62,6 +65,9 @@ export function listAssignments(connection: ClusterConnection, decided: Decided)
     refusals.set(key, { ...reason, ...words })
   }
   const services = [...facts.services.values()].filter((service) => isHandled(service, connection))
+  const { inCooldown, constraints } = decided.index
+  const isOpen = ({ pool, claim }: CooldownAddress): boolean =>
+    pool !== undefined && constraints.reserved.of(claim.address)?.mode !== 'Exclude'
   const isBlind = REQUIRED_KINDS.some((kind) => unread.has(kind))
   return {
     config,
@@ -72,6 +78,7 @@ export function listAssignments(connection: ClusterConnection, decided: Decided)
     isBlind,
     services,
     unmatched: findUnmatched(decided.index),
+    declined: [...inCooldown.declined.values()].filter(isOpen),
     refusals,
     delayed,
   }

@@ -40,6 +40,8 @@ export interface AddressRow {
   readonly until: string | null
   /** Why the IP is unavailable in NetBox, or who has it there. Other IPs lack this field. */
   readonly closedByNetBox?: string
+  /** The MAC of the machine that has answered for the IP, which is passed over until `until`. Other IPs lack this field. */
+  readonly declinedTo?: string
 }
 
 /** Formats a "stretch" of the address plan: consecutive IPs with the same use. */
@@ -47,6 +49,7 @@ export function toAddressRow({ pool, stretch }: PlannedAddress): AddressRow {
   const { family, first, last, size, state, services, reservation, holding } = stretch
   const until = state === 'cool-down' ? holding?.claim?.cooldown?.until : reservation?.expires
   const closedByNetBox = whyNetBoxClosed(reservation, stretch)
+  const declinedTo = state === 'cool-down' ? holding?.claim?.cooldown?.declinedTo : undefined
   return {
     first: ipFromInt(first, family),
     last: ipFromInt(last, family),
@@ -58,6 +61,7 @@ export function toAddressRow({ pool, stretch }: PlannedAddress): AddressRow {
     for: reservation === undefined ? [] : listReservedFor(reservation),
     until: until === undefined ? null : timeText(until),
     ...(closedByNetBox && { closedByNetBox }),
+    ...(declinedTo && { declinedTo }),
   }
 }
 
@@ -66,12 +70,13 @@ export const rangeText = ({ first, last }: Pick<AddressRow, 'first' | 'last'>): 
 
 /** Returns the details that the row's `state` does not show, such as its reservation. */
 export function describeRow(row: AddressRow): string {
-  const { state, pool, reservation, for: whom, until, closedByNetBox } = row
+  const { state, pool, reservation, for: whom, until, closedByNetBox, declinedTo } = row
   const reserved = `reservation ${reservation}${whom.length > 0 ? ` for ${whom.join(', ')}` : ''}`
   return [
     pool === null && 'no pool has it',
     reservation !== null && (closedByNetBox === undefined ? reserved : `unavailable in NetBox: ${closedByNetBox}`),
     state === 'cluster' && 'a node, a router, a pod or a Service probably uses it',
+    declinedTo !== undefined && `passed over because another machine (${declinedTo}) has answered for it`,
     until !== null && `until ${until}`,
     skipsAddresses(row) && 'without the IPs that end in .0 or .255',
   ]

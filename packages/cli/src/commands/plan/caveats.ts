@@ -5,13 +5,15 @@ import { type ConfigObjects, isOurs, validatePool } from '@clarion/core'
 import type { ClusterConnection } from '@clarion/diagnosis'
 import { textAt } from '@clarion/kinds'
 import { someOf } from './render.ts'
-import type { PlanReport } from './report.ts'
+import type { PlanReport, ServiceChange } from './report.ts'
 
 export const UNCHECKED_OFFLINE =
   'existing Services, nodes and the order of edits, because of --offline; name the flags of your installation with --namespace, --lb-class and --ignore-exclude-lb'
 
 const UNKNOWN_INSTALLATION =
   'the flags of the installation, because its pods were not found with your permissions; name them with --namespace, --lb-class and --ignore-exclude-lb'
+
+const UNKNOWN_LAN = 'what the LAN will answer: if another machine has a new IP, the Service gets another one'
 
 /** Lists what the plan cannot check because the cluster shows no pods of the installation, or has no Nodes. */
 export function uncheckedIn({ installation, facts, unread }: ClusterConnection): readonly string[] {
@@ -21,7 +23,7 @@ export function uncheckedIn({ installation, facts, unread }: ClusterConnection):
   ]
 }
 
-/** Lists what the plan cannot predict: Services of other classes, BGP sessions, and the next address of an LRU pool. */
+/** Lists what the plan cannot predict: Services of other classes, BGP sessions, the next address of an LRU pool, and the LAN. */
 export function uncheckedServices(after: ClusterFacts, { changes }: PlanReport, lbClass: string | undefined): readonly string[] {
   const foreignServices = [...after.services.values()].filter((service) => service.isLoadBalancer && !isOurs(service, lbClass))
   const classNotes = [...Map.groupBy(foreignServices, ({ loadBalancerClass }) => loadBalancerClass)].map(
@@ -36,7 +38,10 @@ export function uncheckedServices(after: ClusterFacts, { changes }: PlanReport, 
   const bgpNotes = after.config.bgp?.peers.length
     ? ['whether the BGP sessions come up, and whether the routers accept the routes']
     : []
-  return [...classNotes, ...bgpNotes, ...(assignsAddresses ? poolNotes : [])]
+  const isChosenForLan = ({ service, change, routed }: ServiceChange): boolean =>
+    (change === 'Given' || change === 'Moved') && !routed.to && after.services.get(service)?.request.ips.length === 0
+  const lanNotes = after.config.l2Advertisements.length > 0 && changes.some(isChosenForLan) ? [UNKNOWN_LAN] : []
+  return [...classNotes, ...bgpNotes, ...(assignsAddresses ? poolNotes : []), ...lanNotes]
 }
 
 /** Warns of kinds that could not be listed, and without which the announcements cannot be predicted. */
