@@ -211,7 +211,7 @@ controller:
   webhookMode: enabled
   # Only in Clarion. Keep each Service's IP in its annotation `status.clarion.dev/backup`, for backup tools. With `false` it is not read either.
   backupAnnotation: true
-  # Only in Clarion. How long a Service younger than an hour keeps an IP that an edit takes away. An older one keeps it until you confirm.
+  # Only in Clarion. How long a Service keeps an IP that an edit takes away. An established one usually keeps it until you confirm.
   releaseDelaySeconds: 10
   # Only in Clarion. More flags, such as `--webhook-http2`. They override those that the chart sets.
   extraArgs: []

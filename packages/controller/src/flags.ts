@@ -40,7 +40,7 @@ export const CONTROLLER_FLAGS = {
   'release-delay-seconds': {
     default: DELIBERATE_MS / 1_000,
     parse: integer(1, 86_400),
-    about: 'how long a Service younger than an hour keeps an address that an edit takes away',
+    about: 'how long a Service keeps an address that an edit takes away, unless the loss is held',
   } as Flag<number>,
   'mark-pods-of-lost-nodes': {
     default: false,

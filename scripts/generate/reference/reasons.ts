@@ -28,7 +28,7 @@ const REFUSALS: Readonly<Record<Refusal['why'] | 'WriteRefused', string>> = {
   SameFamilyTwice: 'The Service has or requests two IPs of one family.',
   NoClusterIPs: 'The Service has no cluster IP yet.',
   NotEnoughClusterIPs: 'The Service requires dual stack, but has only one cluster IP.',
-  AddressTaken: 'Another Service has the requested IP.',
+  AddressTaken: 'Another Service has the requested IP. A Service that has an IP [keeps it meanwhile](reference/holds.md#requests-that-cannot-be-met).',
   AddressReleasing: 'Another Service is just releasing the IP.',
   AddressResting:
     'The IP, or every free IP of the pool, is in a strict cool-down, or is kept for a Service of a restored backup.',
@@ -56,7 +56,7 @@ const REFUSALS: Readonly<Record<Refusal['why'] | 'WriteRefused', string>> = {
   NoAddress: 'The Service’s status has no IP yet.',
   UnreadableAddresses: 'The Service’s status contains an invalid IP, which the controller replaces.',
   PoolJustGone:
-    'An edit takes the IP away. The Service is younger than an hour, so it keeps the IP only for `controller.releaseDelaySeconds`, in case the next edit gives it back. The condition stays True, and says when the IP goes.',
+    'An edit takes the IP away. The Service is young, or the loss is [confirmed or needs no confirmation](reference/holds.md). So it keeps the IP only for `controller.releaseDelaySeconds`, in case the next edit gives it back. The condition stays True, and says when the IP goes.',
   MassReleaseHeld:
     'The Service keeps its IP until you [confirm the release](change-a-pool.md#confirm-a-mass-release), or its owner requests another IP or pool, as the event says. The condition stays True. Before the first pool no confirmation is offered: create a pool that has the IP.',
   FactsIncomplete: 'The controller cannot read some objects, so it releases no IP. Its log names them.',
