@@ -40,12 +40,12 @@ const CASES: readonly [string, readonly Manifest[], readonly Manifest[], string]
     [sharing('a', 2, 80)],
     'a .1, b .1',
   ],
-  ['an address outside the quota makes no room', [lan(4), spare, limit(0, { pools: ['lan'] }), at('a', 9)], [at('a', 1)], 'a .9'],
+  ['an address outside the quota makes no room', [lan(4), spare, limit(0, { pools: ['lan'] }), at('a', 9)], [at('a', 1)], ''],
   [
-    'Services that share keep their address if the quota has no room even without it',
-    [lan(4), spare, limit(0, { pools: ['lan'] }), sharing('a', 9, 80), sharing('b', 9, 81)],
-    [sharing('a', 1, 80), sharing('b', 1, 81)],
-    'a .9, b .9',
+    'Services that share keep their address if the quota has no room for them apart',
+    [lan(4), sharing('a', 1, 80), sharing('b', 1, 81), limit(0)],
+    [sharing('a', 2, 80), sharing('b', 3, 81)],
+    'a .1, b .1',
   ],
   [
     'a request comes before a Service that waited longer',

@@ -15,8 +15,7 @@ async function edit(stage: Stage, ...manifests: Manifest[]) {
 }
 
 describe('a request for a taken IP', () => {
-  const asking = (name: string, ip: string, more = {}) =>
-    service(name, {}, { annotations: { 'metallb.io/loadBalancerIPs': ip, ...more } })
+  const asking = (name: string, ip: string) => service(name, {}, { annotations: { 'metallb.io/loadBalancerIPs': ip } })
   const BEFORE = ['a 192.0.2.0', 'b 192.0.2.1', 'c 192.0.2.2', 'd 198.51.100.0']
 
   async function start(lan = LAN) {
@@ -26,15 +25,15 @@ describe('a request for a taken IP', () => {
     return stage
   }
 
-  test.each([
-    ['of its own pool', '192.0.2.1', {}],
-    ['of another pool', '198.51.100.0', {}],
-    ['together with its pool', '198.51.100.0', { 'metallb.io/address-pool': 'dmz' }],
-  ])('%s leaves the Service its IP, until the other one is free', async (_, requested, more) => {
+  test('leaves the Service its IP, until the other one is free', async () => {
     const stage = await start()
-    expect(await edit(stage, asking('a', requested, more))).toEqual(BEFORE)
-    await stage.remove([service('b'), service('d')])
-    expect(listIps(stage)[0]).toBe(`a ${requested}`)
+    expect(await edit(stage, asking('a', '192.0.2.1'))).toEqual(BEFORE)
+    await stage.remove([service('b')])
+    expect(listIps(stage)[0]).toBe('a 192.0.2.1')
+  })
+
+  test('of another pool takes the Service off its present network', async () => {
+    expect(await edit(await start(), asking('a', '198.51.100.0'))).toEqual(['a ', ...BEFORE.slice(1)])
   })
 
   test('costs no IP if the holder waits for a taken IP too', async () => {
@@ -43,8 +42,8 @@ describe('a request for a taken IP', () => {
 
   test('completes a rotation whose last request comes later', async () => {
     const stage = await start()
-    await edit(stage, asking('a', '192.0.2.1'), asking('b', '198.51.100.0'))
-    expect(await edit(stage, asking('d', '192.0.2.0'))).toEqual(['a 192.0.2.1', 'b 198.51.100.0', 'c 192.0.2.2', 'd 192.0.2.0'])
+    await edit(stage, asking('a', '192.0.2.1'), asking('b', '192.0.2.2'))
+    expect(await edit(stage, asking('c', '192.0.2.0'))).toEqual(['a 192.0.2.1', 'b 192.0.2.2', 'c 192.0.2.0', 'd 198.51.100.0'])
   })
 
   test('completes a swap with a Service that requests a reservation', async () => {

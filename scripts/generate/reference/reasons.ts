@@ -28,7 +28,8 @@ const REFUSALS: Readonly<Record<Refusal['why'] | 'WriteRefused', string>> = {
   SameFamilyTwice: 'The Service has or requests two IPs of one family.',
   NoClusterIPs: 'The Service has no cluster IP yet.',
   NotEnoughClusterIPs: 'The Service requires dual stack, but has only one cluster IP.',
-  AddressTaken: 'Another Service has the requested IP. A Service that has an IP [keeps it meanwhile](reference/holds.md#requests-that-cannot-be-met).',
+  AddressTaken:
+    'Another Service has the requested IP. A Service that has an IP of the same pool [keeps it meanwhile](reference/holds.md#requests-that-cannot-be-met).',
   AddressReleasing: 'Another Service is just releasing the IP.',
   AddressResting:
     'The IP, or every free IP of the pool, is in a strict cool-down, or is kept for a Service of a restored backup.',

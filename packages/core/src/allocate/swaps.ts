@@ -1,5 +1,5 @@
 /**
- * A Service keeps its addresses while another one has those that it requests, because that request may be a copied annotation. But Services
+ * A Service keeps its addresses while another one has those that it requests in the same pool, because that request may be a copied annotation. But Services
  * that request each other's addresses would then wait for ever. This file finds such a circle, whose Services let go.
  */
 import { familyOf, type Ip } from '@clarion/inet'
