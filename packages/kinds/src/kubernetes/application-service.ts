@@ -1,7 +1,5 @@
-import type { MarkingFacts } from '@clarion/core'
+import type { ApplicationService } from '@clarion/core'
 import * as z from 'zod'
-
-export type ApplicationService = NonNullable<ReturnType<MarkingFacts['applicationServices']['get']>>
 
 const applicationServiceSchema = z.object({
   spec: z.object({
