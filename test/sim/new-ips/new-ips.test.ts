@@ -200,6 +200,26 @@ describe('the IP is announced although a machine answers', () => {
     expect([site.servedAt('web'), site.servedAt('dns')]).toEqual([[v4(130)], [v4(131)]])
   })
 
+  test('at once, if Services share the IP that a proxy answers for', async () => {
+    const site = await open()
+    site.addMachine(WHOLE_POOL)
+    site.sim.api.network.faults = { admissionMs: 300 }
+    for (const port of [53, 80, 443]) site.create(`s${port}`, sharing(port))
+    await site.sim.after(20_000)
+    expect([53, 80, 443].map((port) => site.servedAt(`s${port}`).length)).toEqual([1, 1, 1])
+  })
+
+  test('if a proxy answers for it, while the other family is still searched', async () => {
+    const site = await open({ nodes: ['n1'] })
+    site.addMachine(WHOLE_POOL)
+    site.addMachine([v6(128)])
+    site.create('first')
+    await site.sim.after(2_000)
+    site.create('web', { spec: DUAL, hasPod: false })
+    await site.sim.after(2_000)
+    expect(site.ipsOf('web')).toEqual([v4(131), v6(129)])
+  })
+
   test.each([
     ['the gateway', (site: Site) => site.addMachine([GATEWAY, ...WHOLE_POOL])],
     ['a router on another LAN', (site: Site) => site.addMachine(WHOLE_POOL, 'eth1')],

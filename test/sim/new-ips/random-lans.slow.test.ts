@@ -33,7 +33,11 @@ async function play(seed: number): Promise<readonly string[]> {
 
   const faults: string[] = []
   const services = new Set<string>()
+  /** These IPs cool down for the sharing key of a deleted Service. Its next Service gets them as known ones, even if none was probed. */
+  const handedOn = new Set<string>()
   sim.api.server.onWrite(() => {
+    for (const { address, sharing, cooldown } of sim.facts.claims.values())
+      if (sharing !== undefined && cooldown?.for !== undefined && !sim.facts.services.has(cooldown.for)) handedOn.add(address)
     for (const [name, ips] of shown) {
       const lost = ips.filter((ip) => !site.ipsOf(name).includes(ip) && site.announced.has(ip))
       if (services.has(name) && lost.length > 0) faults.push(`${name} has lost ${lost}, which was announced`)
@@ -64,7 +68,8 @@ async function play(seed: number): Promise<readonly string[]> {
   for (const name of services) site.startPod(name)
   await sim.after(40_000)
 
-  for (const ip of strangers) if (site.announced.has(ip)) faults.push(`a node has announced ${ip}, which a stranger has`)
+  for (const ip of strangers)
+    if (site.announced.has(ip) && !handedOn.has(ip)) faults.push(`a node has announced ${ip}, which a stranger has`)
   for (const name of services) {
     const ips = site.ipsOf(name)
     if (ips.length === 0 || site.servedAt(name).length < ips.length) faults.push(`${name} stays dark at ${ips}`)

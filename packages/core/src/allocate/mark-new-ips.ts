@@ -33,9 +33,9 @@ function isChosenNow(ip: Ip, service: ServiceView, index: AddressIndex, now: num
   if (!isUnpublished(ip, service, index) || isMeantFor(ip, service, index) || isFromCooldown(ip, service, index)) return false
   const { claim, shownBy, plannedFor } = index.recordAt(ip)
   const holders = claim?.holders ?? []
-  // A holder that no longer exists is a former Service of the same name, or a sharer that clients may still look for.
-  if (holders.some(({ service: key, uid }) => index.serviceOf(key)?.uid !== uid)) return false
-  const sharers = [...holders.map((holder) => holder.service), ...shownBy, ...plannedFor].filter((key) => key !== service.key)
+  if (holders.some(({ service: key, uid }) => key === service.key && uid !== service.uid)) return false // The Service is recreated.
+  const living = holders.flatMap(({ service: key, uid }) => (index.serviceOf(key)?.uid === uid ? key : []))
+  const sharers = [...living, ...shownBy, ...plannedFor].filter((key) => key !== service.key)
   return sharers.every((key) => isNewToSharer(ip, key, index, now))
 }
 
