@@ -108,7 +108,9 @@ clusterTest("another daemon keeps its session and BFD's ports until it goes", 'b
   const [n1, podRoute, second] = [lan.node('n1'), '203.0.113.192/26', '192.0.2.111']
   ipBatch(n1.ns, [`address add ${second}/24 dev eth0`])
   cluster.write('peers', [bgpPeer({}, 'tor', { 'clarion.dev/take-over': 'true' })])
-  await cluster.startRouter('bird', (config) => `${config}protocol bgp second from clarion_tor { neighbor ${second} as 64512; }`)
+  await cluster.startRouter('bird', (config) =>
+    config.replace(/^protocol bgp \w+ (from \w+).*/m, `$&\nprotocol bgp second $1 { neighbor ${second} as 64512; }`),
+  )
   const other = await startRouter('bird', n1, birdAnnouncer([podRoute], 'graceful restart on;'), lifetime)
   await lan.routedTo(podRoute, [n1])
   cluster.startSpeaker(n1)

@@ -67,10 +67,10 @@ for (const kind of ['bird', 'frr'] as const) {
       await becomes(nextHops, [N1_SIX, N1_SIX])
       await becomes(router.bfdUp, 1)
       assert.deepEqual(router.paths(WEB_ROUTE6), [{ ...PATH, nextHop: N1_SIX, asPath: '', localPref: 200 }])
-      const shown = () => router.command(kind === 'frr' ? 'show bgp neighbors' : 'show protocols all clarion_tor_n1')
+      const shown = () => router.command(kind === 'frr' ? 'show bgp neighbors' : 'show protocols all "clarion_n1_*"')
       const updates = () => Number(/(?:Import updates:|Updates: +\d+) +(\d+)/.exec(shown())?.[1])
       const before = updates()
-      router.command(kind === 'frr' ? `clear bgp ipv4 unicast ${N1_SIX} in` : 'reload in clarion_tor_n1')
+      router.command(kind === 'frr' ? `clear bgp ipv4 unicast ${N1_SIX} in` : 'reload in "clarion_n1_*"')
       await becomes(() => updates() > before, true)
       assert.ok(cluster.speaker(n1).log.lines.every(({ text }) => !text.includes('s3cret')))
     })
@@ -97,19 +97,19 @@ for (const kind of ['bird', 'frr'] as const) {
     })
 
     await t.test('TTL security, and a local AS of four octets', async () => {
-      const setting = kind === 'frr' ? 'neighbor clarion_tor ttl-security hops 1' : 'ttl security on;'
+      const setting = kind === 'frr' ? `neighbor ${N1} ttl-security hops 1` : 'ttl security on;'
       const router = await peerWith(cluster, kind, peerWithBfd(1_000, { ...SOON, localASN: 4_200_000_001 }), setting)
       await becomes(() => router.paths(WEB_ROUTE), [{ ...PATH, asPath: '4200000001' }])
       await becomes(router.bfdUp, 1)
     })
 
     await t.test('a router without capabilities, which then shuts the session down with a text', async () => {
-      const setting = kind === 'frr' ? 'neighbor clarion_tor dont-capability-negotiate' : 'capabilities off;'
+      const setting = kind === 'frr' ? `neighbor ${N1} dont-capability-negotiate` : 'capabilities off;'
       const router = await peerWith(cluster, kind, [bgpPeer(SOON)], setting)
       await becomes(() => router.paths(WEB_ROUTE), [PATH])
       const log = cluster.watchLog(n1)
       if (kind === 'frr') router.command('configure', 'router bgp', `neighbor ${N1} shutdown message until noon`)
-      else router.command('disable clarion_tor_n1 "until noon"')
+      else router.command('disable "clarion_n1_*" "until noon"')
       await log.next({ reason: 'ShutDownByPeer', detail: 'the router sent 6/2 administrative shutdown: "until noon"' })
     })
   })

@@ -71,12 +71,12 @@ for (const kind of ['bird', 'frr'] as const) {
 
 /** A mistake at FRR, and the remedy that `clarion peers` names. */
 const AT_ROUTER: Readonly<Record<string, readonly [mistake: string, remedy: string]>> = {
-  ClosedBeforeOpen: ['neighbor clarion_tor shutdown', 'no neighbor clarion_tor shutdown'],
+  ClosedBeforeOpen: ['neighbor 192.0.2.11 shutdown', 'no neighbor 192.0.2.11 shutdown'],
   CapabilityRefused: [
-    'address-family ipv6\nneighbor clarion_tor activate\naddress-family ipv4\nno neighbor clarion_tor activate',
-    'address-family ipv4\nneighbor clarion_tor activate',
+    'address-family ipv6\nneighbor 192.0.2.11 activate\naddress-family ipv4\nno neighbor 192.0.2.11 activate',
+    'address-family ipv4\nneighbor 192.0.2.11 activate',
   ],
-  RoleRequired: ['neighbor clarion_tor local-role provider strict-mode', 'neighbor clarion_tor local-role provider'],
+  RoleRequired: ['neighbor 192.0.2.11 local-role provider strict-mode', 'neighbor 192.0.2.11 local-role provider'],
   HoldTimeRefused: ['bgp minimum-holdtime 100', 'no bgp minimum-holdtime'],
 }
 
@@ -103,7 +103,7 @@ clusterTest('each remedy at the router brings the session up', 'frr', 1, async (
     setSysctl(lan.client.ns, 'ipv4/ip_forward', 1)
     for (const name of ['all', 'eth0']) setSysctl(lan.client.ns, `ipv4/conf/${name}/send_redirects`, 0)
     ipBatch(lan.router.ns, [`route add ${n1.ip} via ${lan.client.ip}`])
-    return followRemedy('NoOpen', (config) => config, 'neighbor clarion_tor ebgp-multihop')
+    return followRemedy('NoOpen', (config) => config, 'neighbor 192.0.2.11 ebgp-multihop')
   })
 })
 

@@ -2,19 +2,24 @@ import type { ClusterFacts } from '@clarion/cluster'
 import {
   type BgpConfig,
   type BgpPeerView,
+  type Configuration,
   familyOfPeer,
+  findIdlePeers,
   isForPeer,
+  matchesAny,
+  NO_BGP,
   type NodeView,
   nameNodes,
   type PoolView,
-  peersOn,
   readConfig,
 } from '@clarion/core'
 import { type ClusterConnection, refuseUnknownPeers } from '@clarion/diagnosis'
 import { BITS, type Cidr, cidrOf, cidrText, type Family, familyOf, type Ip, ipFromInt, ipToInt, parseIp } from '@clarion/inet'
 import { BGP_KINDS } from '@clarion/kinds'
 import { CommandRefused } from '@clarion/program'
-import type { Router, RouterSession } from './router-config.ts'
+import type { Neighbor, Router } from './router.ts'
+
+type RouterFacts = Pick<ClusterFacts, 'nodes' | 'sessions'>
 
 /** Collects the sessions and prefixes of one router. `names` are its BGPPeers, and an empty list means all of them. */
 export function findRouter({ facts, unread }: ClusterConnection, names: readonly string[]): Router {
@@ -23,7 +28,7 @@ export function findRouter({ facts, unread }: ClusterConnection, names: readonly
   const result = readConfig(facts.config, { nodes: facts.nodes })
   const [fault] = 'faults' in result ? result.faults : result.bgpFaults.map(nameNodes)
   if ('faults' in result || fault !== undefined) throw new CommandRefused(`The configuration is refused: ${fault?.message}.`)
-  const { pools, bgp } = result.config
+  const { bgp } = result.config
   if (bgp === undefined || bgp.peers.length === 0) throw new CommandRefused('There is no BGPPeer.')
   refuseUnknownPeers(
     names,
@@ -31,11 +36,24 @@ export function findRouter({ facts, unread }: ClusterConnection, names: readonly
   )
   const peers = bgp.peers.filter(({ name }) => names.length === 0 || names.includes(name))
   if (names.length === 0) refuseSeveralRouters(peers)
+  return describeRouter(peers, result.config, facts, findIdlePeers(result.config, facts.nodes))
+}
+
+/** Describes the router of these peers. `idlePeers` are those that get no routes. */
+export function describeRouter(
+  peers: readonly BgpPeerView[],
+  { pools, bgp = NO_BGP }: Configuration,
+  facts: RouterFacts,
+  idlePeers: readonly BgpPeerView[] = [],
+): Router {
   const advertisements = bgp.advertisements.filter((advertisement) => peers.some((peer) => isForPeer(advertisement, peer)))
-  return {
-    sessions: peers.map((peer) => findSession(peer, bgp, facts)),
-    prefixes: listPrefixes(pools, advertisements),
-  }
+  const sessions = peers.map((peer) => ({
+    peer,
+    bfd: bgp.bfdProfiles.find(({ name }) => name === peer.bfdProfile),
+    nodes: findNeighbors(peer, facts),
+    lacksRoutes: idlePeers.includes(peer),
+  }))
+  return { sessions, prefixes: listPrefixes(pools, advertisements) }
 }
 
 /** Refuses peers that have two addresses of one family. One IPv4 and one IPv6 address may belong to the same router. */
@@ -60,22 +78,21 @@ function listPrefixes(pools: readonly PoolView[], advertisements: BgpConfig['adv
   return [...new Map(prefixes.map((prefix) => [cidrText(prefix), prefix])).values()]
 }
 
-function findSession(peer: BgpPeerView, bgp: BgpConfig, { nodes, sessions }: ClusterFacts): RouterSession {
+function findNeighbors(peer: BgpPeerView, { nodes, sessions }: RouterFacts): readonly Neighbor[] {
   const selectedNodes = [...nodes.values()]
-    .filter((node) => peersOn(bgp, node).includes(peer))
+    .filter(({ labels }) => matchesAny(peer.nodeSelectors, labels))
     .sort((a, b) => a.name.localeCompare(b.name))
-  return {
-    peer,
-    bfd: bgp.bfdProfiles.find(({ name }) => name === peer.bfdProfile),
-    nodes: selectedNodes.map((node) => {
-      const [gateway = ''] = sessions?.get(node.name)?.find((report) => report.peer === peer.name)?.gateways ?? []
-      const family = familyOfPeer(peer)
-      // An unnumbered peer has no family, and a link-local gateway has a zone, as in fe80::1%eth0.
-      if (family === undefined || gateway.includes('%')) return { name: node.name, address: undefined, isLinkLocal: true }
-      const router = 'address' in peer.at ? peer.at.address : parseIp(gateway)
-      return { name: node.name, address: nearestAddress(node, family, router) }
-    }),
-  }
+  return selectedNodes.map((node) => {
+    const [gateway = ''] = sessions?.get(node.name)?.find((report) => report.peer === peer.name)?.gateways ?? []
+    const family = familyOfPeer(peer)
+    // An unnumbered peer has no family, and a link-local gateway has a zone, as in fe80::1%eth0.
+    if (family === undefined || gateway.includes('%')) {
+      const address = nearestAddress(node, 'ipv4', undefined) ?? nearestAddress(node, 'ipv6', undefined)
+      return { name: node.name, address, isLinkLocal: true }
+    }
+    const router = 'address' in peer.at ? peer.at.address : parseIp(gateway)
+    return { name: node.name, address: nearestAddress(node, family, router) }
+  })
 }
 
 /**

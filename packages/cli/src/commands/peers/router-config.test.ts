@@ -7,8 +7,8 @@ test.each(['frr', 'bird'] as const)('%s: neither a password nor a strange name r
   const unused = { nodeSelectors: [], passwordSecret: undefined, bfdProfile: undefined, ebgpMultiHop: false }
   const peer = { ...PEER, ...unused, name: 'tor\nno router bgp', password: 's3cret' }
   const nodes = ['1', '2'].map((last) => ({ name: `${'long.'.repeat(30)}${last}`, address: undefined }))
-  const config = routerConfig(kind, { sessions: [{ peer, bfd: undefined, nodes }], prefixes: [] })
-  expect(config).not.toMatch(/s3cret|no router|\w{64}/)
+  const config = routerConfig(kind, { sessions: [{ peer, bfd: undefined, nodes, lacksRoutes: true }], prefixes: [] })
+  expect(config).not.toMatch(/s3cret|^no router|\w{64}/m)
   expect(config).toMatch(/^. Replace the words in angle brackets/)
   expect(new Set(config.match(/<\S+>/g)).size).toBe(3)
 })
