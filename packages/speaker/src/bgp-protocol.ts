@@ -16,6 +16,8 @@ export interface ResolvedPeer extends Omit<BgpPeerView, 'nodeSelectors' | 'passw
   readonly bfd: BfdProfileView | undefined
   /** If true, the speaker dials as soon as another daemon's session with this peer has ended, instead of waiting 120 s. */
   readonly takeOver: boolean
+  /** The peer has no holdTime, and its router is known to refuse the default. */
+  readonly refusesDefaultHold?: boolean | undefined
 }
 
 /** Maps the name of each peer that gets a route to the route's attributes for that peer. */
@@ -42,10 +44,20 @@ export type ToBgpWorker = { readonly announcer: 'bgp' } & (
    */
   | { readonly type: 'peers'; readonly peers: readonly ResolvedPeer[] }
   /**
+   * Gives peers new names, by their old ones, in their sessions and in all routes at once. It precedes the routes with the new names,
+   * because a session would otherwise find no route under its name, and withdraw them all.
+   */
+  | { readonly type: 'renamed'; readonly names: ReadonlyMap<string, string> }
+  /**
    * Sent before `leave` if a new speaker will follow on this node. Sessions with graceful restart then close without withdrawing routes.
    */
   | { readonly type: 'restarting' }
 )
+
+/** Returns a function that applies the message `renamed` to a peer, or to its status. */
+export function renameBy(names: ReadonlyMap<string, string>): <T extends { readonly name: string }>(peer: T) => T {
+  return (peer) => ({ ...peer, name: names.get(peer.name) ?? peer.name })
+}
 
 /** The status of one BGP session. A BGPPeer that means "the default gateway" has one session, and one status, for each next hop. */
 export interface PeerStatus extends SessionStatus {

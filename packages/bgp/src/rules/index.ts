@@ -1,5 +1,5 @@
 export { isLinkLocal, isOnLink } from './addresses.ts'
 export type { RouteAttributes } from './path.ts'
-export { type PeerConfig, restartSeconds } from './peer-config.ts'
+export { listSessionChanges, mayKeepRoutes, type PeerConfig, restartSeconds } from './peer-config.ts'
 export type { WantedRoutes } from './rib-out.ts'
 export type { Down, DownReason, MessageCounts, SessionState, SessionStatus } from './status.ts'

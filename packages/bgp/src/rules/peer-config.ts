@@ -16,6 +16,8 @@ export interface PeerConfig {
   readonly routerId: Ip | undefined
   /** The timers in milliseconds. timing.ts has the defaults. */
   readonly timers: Readonly<Record<'hold' | 'keepalive' | 'connect', number | undefined>>
+  /** The router is known to refuse the default hold time, so that is not offered. */
+  readonly refusesDefaultHold?: boolean | undefined
   readonly password: string | undefined
   readonly gracefulRestart: boolean
   readonly restartSeconds?: number | undefined
@@ -36,10 +38,10 @@ export function allowedSilenceMs(config: PeerConfig, theirHoldSeconds: number): 
   return Math.min(oursMs, 1_000 * theirHoldSeconds)
 }
 
-/** Returns the settings for a router that has refused our hold time. A time that the operator has chosen stays. */
+/** Returns the settings for a router that has refused the default hold time. */
 export const withPatientHold = (config: PeerConfig): PeerConfig => ({
   ...config,
-  timers: { ...config.timers, hold: config.timers.hold ?? PATIENT_HOLD_MS },
+  timers: { ...config.timers, hold: PATIENT_HOLD_MS },
 })
 
 /** Returns the restart time to offer in the OPEN, or 0 without graceful restart. */
@@ -50,11 +52,35 @@ export const familiesOf = ({ at, bothFamilies }: PeerConfig): readonly Family[] 
   'address' in at && !bothFamilies ? [familyOf(at.address)] : FAMILIES
 
 const addressKey = (c: PeerConfig) => JSON.stringify([c.at, c.port, c.vrf, c.sourceAddress])
-const parameterKey = (c: PeerConfig) =>
-  JSON.stringify([ownAs(c), c.peerASN, c.routerId, holdSeconds(c), c.password, restartSeconds(c), familiesOf(c)])
+
+/** The settings that only a new session can change, by the fields of a BGPPeer that give them. */
+const SESSION_SETTINGS: Readonly<Record<string, (config: PeerConfig) => unknown>> = {
+  'address of the router': ({ at, port, vrf }) => [at, port, vrf],
+  sourceAddress: ({ sourceAddress }) => sourceAddress,
+  myASN: ownAs,
+  peerASN: ({ peerASN }) => peerASN,
+  routerID: ({ routerId }) => routerId,
+  holdTime: holdSeconds,
+  password: ({ password }) => password,
+  'restart time': restartSeconds,
+  dualStackAddressFamily: familiesOf,
+}
 
 /** Whether both describe a connection between the same addresses. */
 export const haveSameEnds = (a: PeerConfig, b: PeerConfig): boolean => addressKey(a) === addressKey(b)
 
-export const needsNewSession = (a: PeerConfig, b: PeerConfig): boolean =>
-  !haveSameEnds(a, b) || parameterKey(a) !== parameterKey(b)
+/** Names the differences that need a new session. */
+export function listSessionChanges(a: PeerConfig, b: PeerConfig): readonly string[] {
+  return Object.entries(SESSION_SETTINGS).flatMap(([name, read]) =>
+    JSON.stringify(read(a)) === JSON.stringify(read(b)) ? [] : name,
+  )
+}
+
+/**
+ * Whether the old session may end silently, so that a router which has agreed on graceful restart keeps the routes for the new one.
+ * Removing a family needs a NOTIFICATION: if one ends during a graceful restart, BIRD 2.0 hangs when the next session closes.
+ */
+export function mayKeepRoutes(before: PeerConfig, after: PeerConfig): boolean {
+  const losesFamily = familiesOf(after).length < familiesOf(before).length
+  return haveSameEnds(before, after) && !losesFamily && before.gracefulRestart && after.gracefulRestart
+}

@@ -62,6 +62,8 @@ export interface SessionStatus {
   readonly unusable: readonly { readonly family: Family; readonly reason: 'FamilyNotAgreed' | 'NoNextHop' }[]
   /** The router keeps this node's routes during a restart. */
   readonly gracefulRestart: boolean
+  /** The node offers more than the default hold time, because the router has refused that. */
+  readonly hasRaisedHold: boolean
   /** All routes were sent once in this session. */
   readonly endOfRibSent: boolean
   readonly routesSent: number

@@ -102,6 +102,11 @@ export class MemoryNeighbor implements Transport {
     }
   }
 
+  /** Whether the node has a connection, on which it has sent its OPEN. */
+  get hasSession(): boolean {
+    return this.#call?.open !== undefined
+  }
+
   findSource = async () => this.#address
   findForeignSessions = async () => this.foreignSessions
   openDiscovery: Transport['openDiscovery'] = () => ({ send() {}, close() {} })

@@ -8,6 +8,7 @@ import type { MemoryPort } from '@clarion/link'
 import { memoryHost, memoryLan } from '@clarion/link/net'
 import { VERSION } from '@clarion/program'
 import { memoryNetwork, memoryTransport, type VirtualClock, virtualClock } from 'memberlist-ts'
+import type { Transport } from '../../../../bgp/src/net/transport.ts'
 import { MemoryRouter } from '../../../../bgp/src/testing/memory-router.ts'
 import { connectServer as connectController } from '../../../../controller/src/cluster.ts'
 import { runClusterParts } from '../../../../controller/src/controller.ts'
@@ -33,6 +34,8 @@ export interface ApiClusterOptions extends ServerOptions, Pick<NetworkOptions, '
   /** The names of the nodes. Each has the label `name`, and a pod for its speaker. */
   readonly nodes?: readonly string[]
   readonly onLine?: ((line: SimLine) => void) | undefined
+  /** Addresses of routers that have their own tables and sessions. All other addresses lead to `router`. */
+  readonly routers?: readonly string[]
 }
 
 interface Host extends ServerHost {
@@ -67,6 +70,7 @@ export interface ApiNode {
 export class SimApiCluster {
   readonly clock: VirtualClock = virtualClock()
   readonly router = new MemoryRouter(this.clock)
+  readonly routers: ReadonlyMap<string, MemoryRouter>
   readonly server: SimApiServer
   readonly network: SimApiNetwork
   readonly admin: SimAdmin
@@ -81,6 +85,7 @@ export class SimApiCluster {
     const { seed, nodes = [], onRequest, onSuccess, onLine = () => {} } = options
     const random = dice(seed)
     const lan = memoryLan(clock)
+    this.routers = new Map(options.routers?.map((address) => [address, new MemoryRouter(clock)]))
     this.#random = random
     this.#onLine = onLine
     this.#gossip = memoryNetwork({ clock, random })
@@ -136,7 +141,7 @@ export class SimApiCluster {
     const host = this.#openHost(name)
     const commandLine = { node, ip, gossips, args: ['--pod-name', name, ...args] }
     const { cluster } = connectSpeaker(readSpeakerFlags(commandLine), host)
-    const sockets = { host: memoryHost([port]), transport: memoryTransport(this.#gossip), router: this.router.neighbor(ip) }
+    const sockets = { host: memoryHost([port]), transport: memoryTransport(this.#gossip), router: this.#dialFrom(ip) }
     let speaker: SimSpeaker | undefined
     let isKilled = false
     void cluster.synced.then(async () => {
@@ -155,6 +160,14 @@ export class SimApiCluster {
         this.#kill(host, cluster)
       },
     }
+  }
+
+  #dialFrom(ip: Ip): Transport {
+    const neighbor = this.router.neighbor(ip)
+    const dial: Transport['dial'] = (target, events) =>
+      (this.routers.get(target.address)?.neighbor(ip) ?? neighbor).dial(target, events)
+    const { findSource, findForeignSessions, openDiscovery } = neighbor
+    return { dial, findSource, findForeignSessions, openDiscovery }
   }
 
   /** Gives a new process its own clock, log and connection. */

@@ -59,7 +59,8 @@ export function describeSession(
     return describeDown(view.name, fault ?? status?.down?.reason ?? 'Connecting', status?.down?.detail)
   // An unnumbered peer offers both families by default, so an unusable family is reported only if an advertised pool needs it.
   const unusable = status.unusable.filter(({ family }) => !('interface' in view.at) || needed?.has(family))
-  const shortcoming: BgpReason | undefined = unfit ?? unusable[0]?.reason ?? fault ?? status.bfd?.reason
+  const raisedHold = status.hasRaisedHold ? 'DefaultHoldTimeRefused' : undefined
+  const shortcoming: BgpReason | undefined = unfit ?? unusable[0]?.reason ?? fault ?? status.bfd?.reason ?? raisedHold
   const details = [
     ...unusable.map(({ family }) => `no ${family}`),
     ...(status.bfd === undefined ? [] : [describeBfd(status.bfd)]),
