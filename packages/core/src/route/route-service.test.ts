@@ -20,6 +20,7 @@ const only = (spec: Parameters<typeof advertise>[1], annotations = {}) => ({
   advertisements: [{ ...advertise('x', spec), annotations }],
 })
 const WITH_HOSTS = only({ aggregationLength: 24 }, { 'clarion.dev/host-routes': 'true' })
+const IGNORING = only({}, { 'clarion.dev/ignore-cordon': 'true' })
 const WEIGHED = only({}, { 'clarion.dev/bandwidth-per-endpoint': '100' })
 const prefer = (localPref: number, peers: string[]) => advertise(`p${localPref}`, { localPref, peers, serviceSelectors: [{}] })
 const TWO = [peerObject('tor'), peerObject('spine')]
@@ -85,6 +86,14 @@ test.each<[string, Partial<BgpObjects>, SampleFacts, string]>([
     `${HOST} lowered`,
   ],
   ['a cordon lowers policy Cluster', {}, CORDONED, `${HOST} lowered`],
+  ['an advertisement can ignore a cordon', IGNORING, CORDONED, HOST],
+  [
+    'it does not ignore a shutdown',
+    IGNORING,
+    { nodes: [node('a', { unschedulable: true, isShuttingDown: true })] },
+    `${HOST} lowered`,
+  ],
+  ['it does not ignore terminating endpoints', IGNORING, { ...LOCAL, ...ready(0, 0) }, `${HOST} lowered`],
   ['a cordon leaves policy Local alone', {}, { ...LOCAL, ...CORDONED }, HOST],
   ['terminating endpoints lower policy Local', {}, { ...LOCAL, ...ready(0, 0) }, `${HOST} lowered`],
   ['one ready endpoint is enough', {}, { ...LOCAL, ...ready(0, 1) }, HOST],

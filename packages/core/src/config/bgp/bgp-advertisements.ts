@@ -5,10 +5,10 @@ import { indexPools, type PoolIndex, readCoveredPools, readNames } from '../cove
 import { byText, type ConfigFault, faultAt, itemOf, namesTwice, type Place, quote } from '../fault.ts'
 import type { BGPAdvertisementSpec, ConfigObject, IPAddressPoolSpec } from '../objects.ts'
 import { readSelectors } from '../selector.ts'
-import { BANDWIDTH, HOST_ROUTES, MED, PREPEND, readAnnotations } from './annotations.ts'
+import { BANDWIDTH, HOST_ROUTES, IGNORE_CORDON, MED, PREPEND, readAnnotations } from './annotations.ts'
 import type { BgpAdvertisementView } from './bgp-config.ts'
 import { parseCommunity } from './communities.ts'
-import { canonicalSelectors, localPrefConflicts, type Placement } from './local-pref.ts'
+import { canonicalSelectors, localPrefConflicts, type Placement, prependConflicts } from './local-pref.ts'
 
 type AdvertisementObject = ConfigObject<BGPAdvertisementSpec>
 
@@ -49,7 +49,11 @@ export function readBgpAdvertisements(
       ...localPrefConflicts(advertisements, context.pools, context.placement),
       ...namesTwice(objects, 'BGPAdvertisement', 'AdvertisementNameTwice'),
     ],
-    warnings: [...read.flatMap(({ warnings }) => warnings), ...warnOfRepeats(advertisements)],
+    warnings: [
+      ...read.flatMap(({ warnings }) => warnings),
+      ...warnOfRepeats(advertisements),
+      ...prependConflicts(advertisements, context.pools, context.placement),
+    ],
   }
 }
 
@@ -86,6 +90,7 @@ function readAdvertisement(object: AdvertisementObject, pools: PoolIndex, { entr
     med: annotations.integer(MED, 0, HIGHEST_MED),
     hostRoutes: annotations.flag(HOST_ROUTES),
     mbpsPerEndpoint: annotations.integer(BANDWIDTH, 1, MAX_MBPS),
+    ignoresCordon: annotations.flag(IGNORE_CORDON),
   }
   const aggregation = aggregationFaults(spec, at, covered.pools, entries)
   return {

@@ -40,6 +40,8 @@ export interface BgpAdvertisementView {
   readonly hostRoutes?: boolean | undefined
   /** The link bandwidth that the routes of a Service with externalTrafficPolicy Local carry for each ready endpoint on the node. */
   readonly mbpsPerEndpoint?: number | undefined
+  /** A cordon does not lower the routes, for those who drain nodes without stopping them. */
+  readonly ignoresCordon?: boolean | undefined
 }
 
 export const isForPeer = ({ peers }: BgpAdvertisementView, { name }: BgpPeerView): boolean =>

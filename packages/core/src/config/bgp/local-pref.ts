@@ -1,7 +1,8 @@
 /**
  * Finds BGPAdvertisements that would give one route different values of LOCAL_PREF. Two advertisements of a pool with different values
  * are refused, unless they provably never meet: their aggregation lengths, their peers or their nodes differ. With serviceSelectors the
- * conflict depends on the Service, so it is found later, when its routes are computed (route/route-service.ts).
+ * conflict depends on the Service, so it is found later, when its routes are computed (route/route-service.ts). Different prepends
+ * are found in the same way.
  *
  * The file also has `Placement`, which resolves node selectors for all checks of the BGP objects.
  */
@@ -22,29 +23,64 @@ interface Conflict {
   readonly pool: string
 }
 
-/**
- * Returns at most one error for each advertisement, which names the first advertisement by name that it conflicts with. Pools with the
- * same families and the same advertisements are checked only once.
- */
+/** Returns at most one error for each advertisement, which names the first advertisement by name that it conflicts with. */
 export function localPrefConflicts(
   advertisements: readonly BgpAdvertisementView[],
   pools: readonly PoolView[],
   placement: Placement,
 ): readonly ConfigFault[] {
-  const evaluated = advertisements.filter(({ serviceSelectors }) => serviceSelectors.length === 0)
-  const found = new Map<BgpAdvertisementView, Conflict>()
-  for (const { pool, families, competing } of competitions(evaluated, pools)) {
-    if (competing.every(({ localPref }) => localPref === competing[0]?.localPref)) continue
-    for (const conflict of conflictsAmong(competing, families, placement)) {
-      const before = found.get(conflict.later)
-      if (before !== undefined && byText(before.earlier.name, conflict.earlier.name) <= 0) continue
-      found.set(conflict.later, { ...conflict, pool })
-    }
-  }
-  return Array.from(found.values(), (conflict) => ({
+  return findConflicts(advertisements, pools, placement, ({ localPref }) => localPref).map((conflict) => ({
     ...conflictFault(conflict),
     nodes: placement.commonNodes(conflict.later.nodeSelectors, conflict.earlier.nodeSelectors),
   }))
+}
+
+/** MetalLB does not know the annotation for prepending, so only the field counts. */
+const prependInSpec = ({ isPrependInSpec, prepend = 0 }: BgpAdvertisementView): number => (isPrependInSpec ? prepend : 0)
+
+/** Warns of different prepends for one route. Clarion takes the highest, but MetalLB 0.16.2 refuses its whole configuration for them. */
+export function prependConflicts(
+  advertisements: readonly BgpAdvertisementView[],
+  pools: readonly PoolView[],
+  placement: Placement,
+): readonly ConfigFault[] {
+  if (!advertisements.some(({ isPrependInSpec }) => isPrependInSpec)) return []
+  return findConflicts(advertisements, pools, placement, prependInSpec).map(({ later, earlier, pool }) => {
+    const [own, other] = later.isPrependInSpec ? [later, earlier] : [earlier, later]
+    const what = `BGPAdvertisement/${other.name} announces the same routes of IPAddressPool/${pool} to the same peers with another prepend: the highest counts, but MetalLB would refuse the configuration`
+    return faultAt(
+      { object: `BGPAdvertisement/${own.name}`, field: 'spec.asPathPrepend' },
+      'PrependConflict',
+      String(own.prepend),
+      what,
+    )
+  })
+}
+
+/** Reads the attribute of which one route can have only one value. */
+type ValueOf = (advertisement: BgpAdvertisementView) => number
+
+/** Returns at most one conflict for each advertisement. Pools with the same families and the same advertisements are checked only once. */
+function findConflicts(
+  advertisements: readonly BgpAdvertisementView[],
+  pools: readonly PoolView[],
+  placement: Placement,
+  readValue: ValueOf,
+): readonly Conflict[] {
+  const evaluated = advertisements.filter(({ serviceSelectors }) => serviceSelectors.length === 0)
+  const found = new Map<BgpAdvertisementView, Conflict>()
+  for (const { pool, families, competing } of competitions(evaluated, pools)) {
+    if (new Set(competing.map(readValue)).size <= 1) continue
+    for (const [i, later] of competing.entries()) {
+      const earlier = competing
+        .slice(0, i)
+        .find((other) => readValue(other) !== readValue(later) && meet(other, later, families, placement))
+      const before = found.get(later)
+      if (earlier === undefined || (before !== undefined && byText(before.earlier.name, earlier.name) <= 0)) continue
+      found.set(later, { later, earlier, pool })
+    }
+  }
+  return [...found.values()]
 }
 
 /** The advertisements that cover one pool, in order of name. */
@@ -77,19 +113,10 @@ function competitions(evaluated: readonly BgpAdvertisementView[], pools: readonl
   return [...distinct.values()]
 }
 
-function* conflictsAmong(competing: readonly BgpAdvertisementView[], families: Families, placement: Placement) {
-  for (const [i, later] of competing.entries()) {
-    const earlier = competing.slice(0, i).find((other) => isConflict(other, later, families, placement))
-    if (earlier !== undefined) yield { later, earlier }
-  }
-}
-
-function isConflict(a: BgpAdvertisementView, b: BgpAdvertisementView, families: Families, placement: Placement): boolean {
+/** Whether two advertisements of a pool make some node send the same route to the same peer. */
+function meet(a: BgpAdvertisementView, b: BgpAdvertisementView, families: Families, placement: Placement): boolean {
   return (
-    a.localPref !== b.localPref &&
-    sameRoutes(a, b, families) &&
-    havePeerInCommon(a.peers, b.peers) &&
-    placement.haveCommonNode(a.nodeSelectors, b.nodeSelectors)
+    sameRoutes(a, b, families) && havePeerInCommon(a.peers, b.peers) && placement.haveCommonNode(a.nodeSelectors, b.nodeSelectors)
   )
 }
 

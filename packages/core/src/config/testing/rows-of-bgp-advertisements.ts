@@ -20,6 +20,7 @@ const two = (a: Partial<BGPAdvertisementSpec>, b: Partial<BGPAdvertisementSpec>)
   peers,
   advertisements: [bgpAdvertisementObject('b', b), bgpAdvertisementObject('a', a)],
 })
+const EXTERNAL = { peers: [peerObject('p'), peerObject('q')] }
 const FOUR = { ipAddressPools: ['four'] }
 const ROOTS = 'BGPAdvertisement/x spec.'
 const NODES = racks({ n1: 'r1', n2: 'r2' })
@@ -128,6 +129,21 @@ export const ROWS_OF_BGP_ADVERTISEMENTS: readonly FaultRow[] = [
       { localPref: 100, ipAddressPools: ['both'] },
       { localPref: 200, ipAddressPools: ['both'], aggregationLength: 24, aggregationLengthV6: 64 },
     ),
+    found: [],
+  },
+  {
+    when: 'a prepend for a peer, and none for all',
+    written: { ...two({ ...FOUR, peers: ['p'], asPathPrepend: 3 }, FOUR), ...EXTERNAL },
+    found: ['PrependConflict BGPAdvertisement/a spec.asPathPrepend 3'],
+  },
+  {
+    when: 'two prepends for all peers',
+    written: { ...two({ ...FOUR, asPathPrepend: 3 }, { ...FOUR, asPathPrepend: 2 }), ...EXTERNAL },
+    found: ['PrependConflict BGPAdvertisement/b spec.asPathPrepend 2'],
+  },
+  {
+    when: 'a prepend for one peer, and none for the other',
+    written: { ...two({ ...FOUR, peers: ['p'], asPathPrepend: 3 }, { ...FOUR, peers: ['q'] }), ...EXTERNAL },
     found: [],
   },
   { when: 'two localPrefs for two peers', written: two({ ...LOW, peers: ['p'] }, { ...HIGH, peers: ['q'] }), found: [] },
