@@ -49,6 +49,7 @@ const GROUPS: Readonly<Record<string, Readonly<Record<string, HelpEntry>>>> = {
       summary: 'Show which node announces each IP',
       examples: {
         'Show the node that announces each IP': 'clarion owners',
+        'See whether the drained node n1 still gets traffic': 'clarion owners --node n1',
         'Follow failovers as they happen': 'clarion owners --watch',
       },
       asksSpeakers: true,

@@ -113,6 +113,7 @@ export {
   type Reason,
   usesLayer2,
 } from './reports/explanation.ts'
+export { type NodeLoad, reportNodeLoad } from './reports/node-load.ts'
 export {
   cannotSeeOwners,
   describeCause,
@@ -122,8 +123,16 @@ export {
   type OwnerReports,
   ownerReports,
 } from './reports/owners.ts'
-export { type PeerReports, type PeerSession, peerReports, refuseUnknownPeers } from './reports/peers.ts'
+export {
+  describeIdlePeers,
+  IDLE_PEER_REMEDY,
+  type PeerReports,
+  type PeerSession,
+  peerReports,
+  refuseUnknownPeers,
+} from './reports/peers.ts'
 export { remedyFor } from './reports/remedies.ts'
+export { findSentRoutes } from './reports/sent-routes.ts'
 export { type PoolSurvey, surveyPools } from './reports/survey-pools.ts'
 export type { Examination } from './verdict.ts'
 export { MAX_NAMED, nameNodes } from './words/name-nodes.ts'

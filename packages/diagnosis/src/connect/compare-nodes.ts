@@ -35,11 +35,14 @@ export async function compareNodes(
     return { failing, serving, firstAid: undefined }
   const speaker = site.speakers.get(broken)
   // Cordoning is the simplest way to move the IPs, but it needs a speaker that reacts to it, and nodes that are not cordoned yet.
-  const lowersRoutes = speaker?.isClarion === true && !service.onlyLocalEndpoints
+  const lowersRoutes = speaker?.isClarion === true && !service.onlyLocalEndpoints && !mayIgnoreCordon(site)
   const followsCordon = protocol === 'bgp' ? lowersRoutes : readMovePolicy(speaker && [speaker]).movesOnCordon
   const isCordoned = [broken, ...successors].some((node) => site.facts.nodes.get(node)?.unschedulable)
   return { failing, serving, firstAid: describeFirstAid(broken, followsCordon && !isCordoned, site) }
 }
+
+const mayIgnoreCordon = ({ facts }: Site): boolean =>
+  facts.config.bgp?.advertisements.some(({ ignoresCordon }) => ignoresCordon) === true
 
 function describeFirstAid(node: string, cordonHelps: boolean, { facts }: Site): string {
   const sideEffects = `all its IPs move, their open connections break, and a Service whose only pods run on ${node} may be cut off`

@@ -128,7 +128,10 @@ function adviseOnNetworkPath(trial: Trial, failure: Failure): string {
   if (!isOpen(failure) && ports.some(isOpen))
     return `open port ${failure.port.port} in the firewalls between this machine and ${node?.name}`
   if (isOutsideSubnets(trial)) return adviseOnPool(trial)
-  if (isRouted) return `see which way the routers send the packets: traceroute ${address}`
+  if (isRouted) {
+    const filter = `check that the router has a route to ${address}, because its filter drops a new range until you load the text of clarion peers --router-config`
+    return `${filter}. If it has one, see which way the packets go: traceroute ${address}`
+  }
   const probe = familyOf(address) === 'ipv4' ? `arping -c 3 ${address}` : `ndisc6 -m ${address} INTERFACE`
   if (isOpen(failure) || failure.result === 'refused') return `on the nodes’ LAN, check that only ${node?.name} answers: ${probe}`
   const capture = `connect again while ${node?.name} runs: tcpdump -eni any host ${address}. ${READ_RESULT}`

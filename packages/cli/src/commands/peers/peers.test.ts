@@ -1,7 +1,8 @@
 import type { SessionReport } from '@clarion/core'
+import type { ClusterConnection } from '@clarion/diagnosis'
 import { cidrText } from '@clarion/inet'
 import { FixtureApi } from '@clarion/lab/sim/api/fixture-api'
-import { expect, test } from '@jest/globals'
+import { describe, expect, test } from '@jest/globals'
 import { checkSessions } from '../../../../diagnosis/src/checks/cluster/sessions.ts'
 import { checkCalico } from '../../../../diagnosis/src/checks/settings/shared-router.ts'
 import { statusesOf } from '../../../../diagnosis/src/cluster/statuses.ts'
@@ -19,9 +20,10 @@ import { ownerReports } from '../../../../diagnosis/src/reports/owners.ts'
 import { peerReports } from '../../../../diagnosis/src/reports/peers.ts'
 import { PLAIN } from '../../output/paint.ts'
 import { renderExplanation } from '../explain/render.ts'
-import { renderOwners } from '../owners.ts'
+import { answerOwners, renderOwners } from '../owners.ts'
 import { findRouter } from './find-router.ts'
 import { renderPeers } from './peers.ts'
+import { routerConfig } from './router-config.ts'
 
 const yaml = (version: string, kind: string, name: string, spec: string) =>
   `---\n{apiVersion: metallb.io/${version}, kind: ${kind}, metadata: {name: ${name}, namespace: metallb-system}, spec: {${spec}}}\n`
@@ -56,10 +58,12 @@ async function withSessions(more = '', nodes = NODES) {
 test('peers shows each session, and the remedy for each reason', async () => {
   const cluster = await withSessions()
   const reports = peerReports(cluster, [], AT)
-  expect(renderPeers(reports, PLAIN)).toContain(`PEER   NODE   STATE     SINCE   SENDS   REASON              DETAIL
-tor    n1     Up        5s      ipv4    -                   -
-tor    n2     Down      5s      -       ShutDownByPeer      back? soon
-tor    n3     Unknown   -       -       NoSessionReported   -
+  expect(
+    renderPeers(reports, PLAIN),
+  ).toContain(`PEER   NODE   STATE     SINCE   SENDS   ROUTES   LOWERED   REASON              DETAIL
+tor    n1     Up        5s      ipv4    0        0         -                   -
+tor    n2     Down      5s      -       0        0         ShutDownByPeer      back? soon
+tor    n3     Unknown   -       -       -        -         NoSessionReported   -
 
 ShutDownByPeer: the router has shut the session down
 Fix: enable the neighbour at the router
@@ -168,4 +172,73 @@ test('explain shows the routes of healthy nodes beside a node with a faulty peer
   const explanation = await explainService('shop/web', await withSessions(faulty + web, nodeYaml('n1') + inRack), AT)
   expect(explanation.bgp).toMatchObject({ sentTo: ['tor'], routes: [{ standing: 'Sent' }, { standing: 'BGPConfigRefused' }] })
   expect(explanation.notes).toContainEqual(expect.stringContaining('(this affects only n2)'))
+})
+
+describe('the routes of each node', () => {
+  const HOST_ROUTES = poolYaml('routed', '203.0.113.0/28') + peer('tor', '192.0.2.1') + peer('spare', '192.0.2.2')
+  const toTor = yaml('v1beta1', 'BGPAdvertisement', 'all', 'peers: [tor]')
+  const CORDONED = '---\n{apiVersion: v1, kind: Node, metadata: {name: n1}, spec: {unschedulable: true}}\n'
+  const SERVICES = [
+    serviceYaml('web', { ip: '203.0.113.1' }) + endpointsYaml('web', 'n2'),
+    serviceYaml('ingress', { ip: '203.0.113.2', spec: ', externalTrafficPolicy: Local' }) + endpointsYaml('ingress', 'n1'),
+  ]
+
+  async function drained(services = SERVICES, ofN2 = UP) {
+    const cluster = await testCluster(HOST_ROUTES + toTor + CORDONED + nodeYaml('n2') + services.join(''))
+    const sessions = new Map(Object.entries({ n1: UP, n2: ofN2 }).map(([node, tor]) => [node, [tor, { ...UP, peer: 'spare' }]]))
+    Object.assign(cluster.facts, { sessions })
+    return cluster
+  }
+  const renderLoad = async (cluster: ClusterConnection) => (await answerOwners(cluster, 'n1')).text(PLAIN)
+
+  test('are counted, and a peer without any is named', async () => {
+    const cluster = await drained()
+    const { sessions, notes } = peerReports(cluster, [], AT)
+    expect(sessions.map(({ peer, node, routes }) => [peer, node, routes?.sent, routes?.lowered].join(' '))).toEqual([
+      'spare n1 0 0',
+      'spare n2 0 0',
+      'tor n1 2 1',
+      'tor n2 1 0',
+    ])
+    expect(notes).toEqual([expect.stringMatching(/^no BGPAdvertisement gives BGPPeer spare a route/)])
+    expect(checkSessions(await gatherEvidence(cluster, NOT_INSPECTED))).toMatchObject([{ level: 'warning', name: 'spare' }])
+    expect(['spare', 'tor'].map((name) => routerConfig('frr', findRouter(cluster, [name])).includes('No BGPAdv'))).toEqual([
+      true,
+      false,
+    ])
+  })
+
+  test('show that a drained node still carries a Local Service', async () => {
+    expect(await renderLoad(await drained())).toContain(`ROUTE            SERVICE        USED BY   LAST RESORT OF
+203.0.113.1/32   shop/web       -         tor
+203.0.113.2/32   shop/ingress   tor       -
+
+Node n1 carries 1 route by BGP.
+`)
+  })
+
+  test('show that it is empty, unless no other node has a session', async () => {
+    const [web = ''] = SERVICES
+    expect(await renderLoad(await drained([web]))).toContain('Node n1 carries no traffic.')
+    expect(await renderLoad(await drained([web], DOWN))).toContain('Node n1 carries 1 route by BGP.')
+  })
+
+  test('are not guessed by a user who may not list the BGPPeers', async () => {
+    const unread = new Map([['BGPPeer', { unread: 'BGPPeer', message: 'forbidden' }]]) as unknown as ClusterConnection['unread']
+    const cluster = { ...(await drained()), unread }
+    expect(await renderLoad(cluster)).toContain('Node n1 may carry traffic. Its BGP routes are not known')
+    expect(peerReports(cluster, [], AT).sessions.map(({ routes }) => routes)).toEqual([null, null, null, null])
+  })
+
+  test('are refused for an unknown node', async () => {
+    await expect(answerOwners(await drained(), 'm1')).rejects.toThrow('There is no Node m1')
+  })
+})
+
+test('a router that has refused the default hold time is a warning, and no fault', async () => {
+  const cluster = await withSessions()
+  Object.assign(cluster.facts, { sessions: new Map([['n1', [{ ...UP, reason: 'DefaultHoldTimeRefused' }]]]) })
+  expect(checkSessions(await gatherEvidence(cluster, NOT_INSPECTED))).toMatchObject([
+    { level: 'warning', remedy: expect.stringContaining('spec.holdTime') },
+  ])
 })
