@@ -38,8 +38,10 @@
 - `restore --move` does not bring back a saved cool-down of an IP that another Service has by now. In a pool with a strict cool-down, each spare IP that a
   Service has used during a swap stays blocked until its cool-down ends.
 
-## owners and ui
+## owners, peers and ui
 
+- `peers`, `owners --node` and the page compute each node's routes from the objects, and from the sessions and health that the speakers report. They must list BGPPeers for
+  that, and know nothing of a router's filters or policy. A lowered route counts as used if no other node gives that router a better one. The routes of held Services are not counted.
 - `owners --watch -o json` prints one object on each line, with the `type` `address`, `move`, `node` or `note`. A move is printed again when more IPs join it.
 - A speaker serves at most 16 clients of `owners --watch` and `ui`, and one `ui` serves at most four tabs.
 - If you may list objects but not watch them, `ui` refreshes every 10 s.
@@ -49,6 +51,9 @@
 ## Output of clarion plan
 
 {{changes}}
+
+With BGP, lines that begin with `BGPPeer` say which sessions start, restart or end, which Services lose a router, and which routers need a new
+configuration. They do not change the exit code. The JSON has them under `bgp`, with the prefixes that each router gains and loses.
 
 With `--strict`, warnings also cause exit code 1. Lines that begin with `Not checked:` never do. The plan has these limits:
 
@@ -64,7 +69,7 @@ With `--strict`, warnings also cause exit code 1. Lines that begin with `Not che
 - It assumes that a new Service has a ready pod on every node, and that the nodes' subnets are /24 and /64.
 - A manifest replaces its object, whereas `kubectl apply` keeps labels and annotations that were set in another way.
 - It does not check your RBAC permissions, missing namespaces or other webhooks. `kubectl apply --dry-run=server` does.
-- It checks BGPPeers only if you may list them, which the role `clarion-view` does not allow.
+- It checks BGPPeers only if you may list them, which the role `clarion-view` does not allow, and their passwords only if you may read those Secrets.
 - A file can have 16 MiB and 100,000 objects, and an object 64 levels and about 50,000 lines.
 
 ## Output of clarion plan --node-failure

@@ -23,7 +23,7 @@ export function uncheckedIn({ installation, facts, unread }: ClusterConnection):
   ]
 }
 
-/** Lists what the plan cannot predict: Services of other classes, BGP sessions, the next address of an LRU pool, and the LAN. */
+/** Lists what the plan cannot predict: Services of other classes, the next address of an LRU pool, and the LAN. */
 export function uncheckedServices(after: ClusterFacts, { changes }: PlanReport, lbClass: string | undefined): readonly string[] {
   const foreignServices = [...after.services.values()].filter((service) => service.isLoadBalancer && !isOurs(service, lbClass))
   const classNotes = [...Map.groupBy(foreignServices, ({ loadBalancerClass }) => loadBalancerClass)].map(
@@ -35,13 +35,10 @@ export function uncheckedServices(after: ClusterFacts, { changes }: PlanReport, 
   const poolNotes = lruPools.map(
     ({ name }) => `which free address pool ${name} gives next, because only the controller remembers that`,
   )
-  const bgpNotes = after.config.bgp?.peers.length
-    ? ['whether the BGP sessions come up, and whether the routers accept the routes']
-    : []
   const isChosenForLan = ({ service, change, routed }: ServiceChange): boolean =>
     (change === 'Given' || change === 'Moved') && !routed.to && after.services.get(service)?.request.ips.length === 0
   const lanNotes = after.config.l2Advertisements.length > 0 && changes.some(isChosenForLan) ? [UNKNOWN_LAN] : []
-  return [...classNotes, ...bgpNotes, ...(assignsAddresses ? poolNotes : []), ...lanNotes]
+  return [...classNotes, ...(assignsAddresses ? poolNotes : []), ...lanNotes]
 }
 
 /** Warns of kinds that could not be listed, and without which the announcements cannot be predicted. */

@@ -220,7 +220,8 @@ The addresses of these Services depend on the order of events: shop/next
       const already = expect.stringMatching(/^in the cluster: BGPPeer\/tor/)
       expect(await planned(LIVE + wrong, serviceYaml('new'))).toMatchObject({ bgpFaults: [], warnings: [already] })
       const mended = peer('tor', 'myASN: 64513, peerASN: 64512, peerAddress: 192.0.2.1')
-      expect(await planned(LIVE + wrong, mended)).toMatchObject({ bgpFaults: [], warnings: [] })
+      const idle = expect.stringMatching(/^no BGPAdvertisement gives BGPPeer tor a route/)
+      expect(await planned(LIVE + wrong, mended)).toMatchObject({ bgpFaults: [], warnings: [idle] })
     })
 
     test('with a fault that spreads to more nodes are a problem of the folder', async () => {

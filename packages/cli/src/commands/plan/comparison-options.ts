@@ -1,4 +1,5 @@
 import type { ClusterConnection } from '@clarion/diagnosis'
+import type { Passwords } from './bgp/side.ts'
 import type { ElectorOptions } from './elector.ts'
 
 export interface ComparisonOptions extends ElectorOptions {
@@ -12,6 +13,8 @@ export interface ComparisonOptions extends ElectorOptions {
   readonly unread: ClusterConnection['unread']
   /** The speakers run with --bgp=false. */
   readonly isBgpOff?: boolean
+  /** The Secrets with BGP passwords before and after the edit, if any were read. */
+  readonly passwords?: { readonly before: Passwords; readonly after: Passwords } | undefined
   /** Milliseconds since the epoch; the default is the present. */
   readonly now?: number | undefined
   /**

@@ -1,5 +1,6 @@
 import type { Paint } from '../../output/paint.ts'
 import { table } from '../../output/table.ts'
+import { renderBgpChanges } from './bgp/render-bgp.ts'
 import type { Migration, PlanReport, ReportedDifference, ServiceChange, Step } from './report.ts'
 
 const MAX_REASONS = 20
@@ -66,6 +67,7 @@ function renderEffects(report: PlanReport, paint: Paint): string {
     renderChanges(changes, paint),
     ...(bgpFaults.length === 0 ? [] : ['The BGP objects would be refused, which affects no address:\n']),
     ...bgpFaults.map((fault) => `  ${paint.bad(fault)}\n`),
+    report.bgp === undefined ? '' : renderBgpChanges(report.bgp),
     ...warningLines,
     orderNote(report),
     ...report.unchecked.map((what) => `${paint.dim('Not checked:')} ${what}\n`),

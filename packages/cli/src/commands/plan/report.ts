@@ -37,10 +37,48 @@ export interface PlanReport {
   /** If there is a `hold`, these are the changes after the operator confirms it, compared with the present state. */
   readonly afterConfirmation: readonly ServiceChange[]
   readonly dependsOnOrder: readonly OrderDependence[]
+  /** What the edit changes for BGP. It is missing if there are no peers, or if the plan cannot compare. This does not affect the exit code. */
+  readonly bgp?: BgpChanges
   /** Lists what the plan could not check, and why. This does not affect the exit code. */
   readonly unchecked: readonly string[]
   /** Present only if the plan has no manifests and MetalLB runs in the cluster. */
   readonly migration?: Migration
+}
+
+export interface BgpChanges {
+  readonly sessions: readonly SessionChange[]
+  readonly routes: readonly RouteChange[]
+  /** The routers that need a new configuration. */
+  readonly routers: readonly RouterChange[]
+}
+
+export interface SessionChange {
+  readonly peer: string
+  readonly nodes: readonly string[]
+  readonly change: 'Starts' | 'Restarts' | 'Ends'
+  /** The settings whose change causes a restart. */
+  readonly fields: readonly string[]
+  /** Whether a router with graceful restart keeps the routes through the restart. */
+  readonly keepsRoutes: boolean
+}
+
+/** The changes of one router's table. `peers` are the BGPPeers with that router's address. */
+export interface RouteChange {
+  readonly peers: readonly string[]
+  /** The prefixes that the router gets only after the edit, from any node. `withdrawn` has those that it gets only before. */
+  readonly added: readonly string[]
+  readonly withdrawn: readonly string[]
+  /** The Services for which the router has no route afterwards. */
+  readonly lostServices: readonly string[]
+}
+
+export interface RouterChange {
+  readonly peers: readonly string[]
+  /** The networks that its filter must accept from now on. */
+  readonly ranges: readonly string[]
+  readonly newNodes: readonly string[]
+  /** Whether the settings for a present neighbour change, such as its AS number, password or BFD. */
+  readonly hasNewSettings: boolean
 }
 
 export type Manager = 'manifest' | 'Helm' | 'Flux' | 'Argo CD' | 'operator' | 'K3s or RKE2' | 'k0s' | 'other'
