@@ -31,6 +31,11 @@ const POOL = [
   [inPool('ipv6', 'used'), 3],
   [inPool('ipv6', 'free'), 253],
 ] as const
+/** The series that names the speaker's node, and the labels of an alert that has it. */
+const ON_NODE = [`clarion_build_info${at('version="1.2.3",node="n1"')}`, 1] as const
+const node = { ...pod, node: 'n1' }
+const infoOf = (peer: string, name: string) =>
+  [`clarion_bgp_session_info${at(`peer="${peer}",vrf="default",name="${name}",node="n1"`)}`, 1] as const
 const lan = { ...all, pool: 'lan', family: 'ipv4' }
 
 export const CASES: readonly AlertCase[] = [
@@ -82,7 +87,7 @@ export const CASES: readonly AlertCase[] = [
     after: 0.8,
     labels: { ...all, kind: 'AddressQuota', name: 'team', service_namespace: 'shop', family: 'ipv4' },
     severity: 'warning',
-    summary: 'AddressQuota team is 90 % full in ipv4',
+    summary: 'AddressQuota team of shop is 90 % full in ipv4',
   },
   {
     alert: 'ClarionServicePending',
@@ -95,72 +100,74 @@ export const CASES: readonly AlertCase[] = [
   },
   {
     alert: 'ClarionServiceNotAnnounced',
-    series: `clarion_services_not_announced${at()}`,
+    series: `clarion_namespace_services_not_announced${at('service_namespace="shop"')}`,
     while: 2,
     after: 0,
-    labels: all,
+    labels: { ...all, service_namespace: 'shop' },
     severity: 'warning',
-    summary: 'Services with an address and no node that answers: 2',
+    summary: 'Services with an address and no node that answers in shop: 2',
   },
   {
     alert: 'ClarionServiceNotAdvertised',
-    series: `clarion_services_not_advertised${at('reason="NotAdvertised"')}`,
+    series: `clarion_namespace_services_not_advertised${at('service_namespace="shop",reason="NotAdvertised"')}`,
     while: 1,
     after: 0,
-    labels: { ...all, reason: 'NotAdvertised' },
+    labels: { ...all, service_namespace: 'shop', reason: 'NotAdvertised' },
     severity: 'warning',
-    summary: 'Services with an address that is not advertised (NotAdvertised): 1',
+    summary: 'Services with an address that is not advertised in shop (NotAdvertised): 1',
   },
   {
     alert: 'ClarionMemberMissing',
-    beside: [[`clarion_gossip_members_expected${at()}`, 3]],
+    beside: [ON_NODE, [`clarion_gossip_members_expected${at()}`, 3]],
     series: `clarion_gossip_members${at()}`,
     while: 2,
     after: 3,
-    labels: pod,
+    labels: node,
     severity: 'warning',
-    summary: 'speakers that do not reach speaker-1: 1',
+    summary: 'speakers that do not reach node n1: 1',
   },
   {
     alert: 'ClarionAddressAnsweredByAnother',
+    beside: [ON_NODE],
     series: `clarion_layer2_foreign_claims_total${at()}`,
     while: 2,
     after: 0,
     counts: true,
-    labels: pod,
+    labels: node,
     severity: 'critical',
-    summary: 'another machine answers for an address of speaker-1',
+    summary: 'another machine answers for an address of node n1',
   },
   {
     alert: 'ClarionFramesDropped',
+    beside: [ON_NODE],
     series: `clarion_drops_total${at('reason="frame-queue-full"')}`,
     while: 5,
     after: 0,
     counts: true,
-    labels: pod,
+    labels: node,
     severity: 'warning',
-    summary: 'speaker-1 drops ARP requests',
+    summary: 'node n1 drops ARP requests',
   },
   {
     alert: 'ClarionHeartbeatsMissing',
-    beside: [[`clarion_gossip_members${at()}`, 3]],
+    beside: [ON_NODE, [`clarion_gossip_members${at()}`, 3]],
     series: `clarion_failover_members${at()}`,
     while: 1,
     after: 3,
-    labels: pod,
+    labels: node,
     severity: 'warning',
-    summary: 'speaker-1 hears no heartbeats',
+    summary: 'node n1 hears no heartbeats',
   },
   {
     alert: 'ClarionHeartbeatsLate',
-    beside: [[`clarion_failover_timer_lateness_seconds_bucket${at('le="0.1"')}`, 0]],
+    beside: [ON_NODE, [`clarion_failover_timer_lateness_seconds_bucket${at('le="0.1"')}`, 0]],
     series: `clarion_failover_timer_lateness_seconds_bucket${at('le="+Inf"')}`,
     while: 60,
     after: 0,
     counts: true,
-    labels: pod,
+    labels: node,
     severity: 'warning',
-    summary: 'speaker-1 lacks CPU time',
+    summary: 'the speaker of node n1 lacks CPU time',
   },
   {
     alert: 'ClarionNodeLostRepeatedly',
@@ -169,7 +176,7 @@ export const CASES: readonly AlertCase[] = [
     after: 2,
     labels: { ...all, member: 'n2' },
     severity: 'warning',
-    summary: 'n2 is lost again and again',
+    summary: 'node n2 is lost again and again',
   },
   {
     alert: 'ClarionNodeUnhealthy',
@@ -178,7 +185,7 @@ export const CASES: readonly AlertCase[] = [
     after: 0,
     labels: { ...all, node: 'n2', reason: 'ForwardingOff' },
     severity: 'warning',
-    summary: 'n2 is unhealthy: ForwardingOff',
+    summary: 'node n2 is unhealthy: ForwardingOff',
   },
   {
     alert: 'ClarionNoLeader',
@@ -231,16 +238,20 @@ export const CASES: readonly AlertCase[] = [
   },
   {
     alert: 'MetalLBBGPSessionDown',
+    beside: [infoOf('192.0.2.1:179', 'tor'), infoOf('192.0.2.2:179', 'other')],
     series: `metallb_bgp_session_up${at('peer="192.0.2.1:179",vrf="default"')}`,
     while: 0,
     after: 1,
-    labels: { ...pod, peer: '192.0.2.1:179', vrf: 'default' },
+    labels: { ...node, name: 'tor', peer: '192.0.2.1:179', vrf: 'default' },
     severity: 'critical',
-    summary: 'speaker-1 has no BGP session with 192.0.2.1:179',
+    summary: 'node n1 has no BGP session with tor',
   },
   {
     alert: 'ClarionBFDSessionDown',
     beside: [
+      infoOf('2001:db8::1:179', 'tor'),
+      infoOf('2001:db8::1:180', 'tor'),
+      infoOf('192.0.2.1:179', 'other'),
       [`metallb_bgp_session_up${at('peer="2001:db8::1:179",vrf="default"')}`, 1],
       [`metallb_bgp_session_up${at('peer="2001:db8::1:180",vrf="default"')}`, 1],
       // A router that is down altogether causes only the alert about BGP.
@@ -250,9 +261,9 @@ export const CASES: readonly AlertCase[] = [
     series: `metallb_bfd_session_up${at('peer="2001:db8::1",vrf="default"')}`,
     while: 0,
     after: 1,
-    labels: { ...pod, peer: '2001:db8::1', vrf: 'default' },
+    labels: { ...node, name: 'tor', peer: '2001:db8::1', vrf: 'default' },
     severity: 'warning',
-    summary: 'speaker-1 has no BFD session with 2001:db8::1',
+    summary: 'node n1 has no BFD session with tor',
   },
   {
     alert: 'ClarionNetBoxStale',
@@ -265,3 +276,13 @@ export const CASES: readonly AlertCase[] = [
     summary: 'pool lan does not follow NetBox',
   },
 ]
+
+/** Fills in the few forms of Go templates that the descriptions use. The tests with promtool compare the result with Prometheus' own. */
+export function fillIn(template: string, labels: AlertCase['labels'], value?: number | string): string {
+  return template
+    .replace(/\{\{ with \$labels\.(\w+) \}\}(.*?)\{\{ end \}\}/g, (_, label: string, body: string) =>
+      labels[label] === undefined ? '' : body.replace('{{ . }}', labels[label]),
+    )
+    .replace(/\{\{ \$labels\.(\w+) \}\}/g, (_, label: string) => labels[label] ?? '')
+    .replace('{{ $value | printf "%.0f" }}', String(value))
+}

@@ -10,6 +10,14 @@ const PLACE = '.Values.prometheus.prometheusRule'
 const NO_POOL = 'pool!~""'
 const USAGE = /^MetalLBAddressPoolUsage(\d+)Percent$/
 const NUMBER = '__percent__'
+const UPPER_BOUND = '__upper_bound__'
+/** Sets $next to the lowest threshold above the present one, or to 100. */
+const FIND_NEXT = [
+  '{{- $percent := float64 .percent }}{{- $next := 100.0 }}',
+  `{{- range $${PLACE}.addressPoolUsage.thresholds }}`,
+  '{{- if gt (float64 .percent) $percent }}{{ $next = minf $next .percent }}{{ end }}',
+  '{{- end }}',
+].join('\n')
 /** Without these values the alerts would fire forever. */
 const NEEDS: Readonly<Record<string, string>> = {
   ClarionServiceNotAnnounced: '.Values.speaker.enabled',
@@ -46,7 +54,7 @@ function one(rule: PlainObject): string {
   return `{{- if ${condition} }}\n${labelled(rule, `${value}.labels`, value)}{{- end }}\n`
 }
 
-/** One for each threshold; the first one of the source is the pattern. */
+/** One for each threshold, which ends where the next alert begins. The first one of the source is the pattern. */
 function each(rule: PlainObject): string {
   const [, percent = ''] = USAGE.exec(String(rule.alert)) ?? []
   const said = (text: string) => text.replace(new RegExp(`\\b${percent}\\b|(?<=Usage)${percent}`, 'g'), NUMBER)
@@ -54,22 +62,34 @@ function each(rule: PlainObject): string {
   const summary = said(textAt(annotations, 'summary') ?? '')
   const pattern = {
     alert: said(String(alert)),
-    expr: said(String(expr)),
+    expr: said(String(expr)).replace(/ <= \d+$/, UPPER_BOUND),
     ...rest,
     annotations: { ...(isPlainObject(annotations) ? annotations : {}), summary },
   }
   const value = `$${PLACE}.addressPoolUsage`
-  const text = labelled(pattern, '.labels', value).replaceAll(NUMBER, '{{ .percent }}')
-  return `{{- if ${value}.enabled }}\n{{- range ${value}.thresholds }}\n${text}{{- end }}\n{{- end }}\n`
+  const text = labelled(pattern, '.labels', value).replaceAll(NUMBER, '{{ .percent }}').replace(UPPER_BOUND, upperBound)
+  return `{{- if ${value}.enabled }}\n{{- range ${value}.thresholds }}\n${FIND_NEXT}\n${text}{{- end }}\n{{- end }}\n`
+}
+
+/** The highest threshold ends at the alert about an exhausted pool, but only where that is on. */
+function upperBound(): string {
+  const value = `$${PLACE}.addressPoolExhausted`
+  const exhausted = withoutExcludedPools(
+    String(alertRules().find(({ alert }) => alert === 'MetalLBAddressPoolExhausted')?.expr),
+    value,
+  )
+  return `{{ if lt $next 100.0 }} <= {{ $next }}{{ else if ${value}.enabled }} unless ${exhausted}{{ end }}`
+}
+
+function withoutExcludedPools(text: string, value: string): string {
+  return text.replaceAll(NO_POOL, `pool!~{{ ${value}.excludePools | quote }}`)
 }
 
 function labelled({ labels: _, annotations, ...rule }: PlainObject, labels: string, value: string): string {
   const { runbook_url, ...rest } = isPlainObject(annotations) ? annotations : {}
   const runbook = `__runbook__${runbook_url}`
   const text = stringify([{ ...rule, annotations: { ...rest, runbook_url: runbook } }], { version: '1.1', lineWidth: 0 })
-  return text
-    .replaceAll('{{', '{{ "{{" }}')
-    .replaceAll(NO_POOL, `pool!~{{ ${value}.excludePools | quote }}`)
+  return withoutExcludedPools(text.replaceAll('{{', '{{ "{{" }}'), value)
     .replaceAll('"metallb-system"', '{{ $.Release.Namespace | quote }}')
     .replace('__runbook__', `{{ $${PLACE}.runbooks }}`)
     .replace(

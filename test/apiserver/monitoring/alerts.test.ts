@@ -12,7 +12,7 @@ import { stringify } from 'yaml'
 import { at } from '../../../packages/kinds/src/plain.ts'
 import { alertRules } from '../../../scripts/generate/chart/alerts.ts'
 import { openScrapedCluster, PODS } from '../../sim/scraped-cluster.ts'
-import { type AlertCase, CASES } from '../../unit/alert-cases.ts'
+import { type AlertCase, CASES, fillIn } from '../../unit/alert-cases.ts'
 import { openHelm } from '../kubernetes/helm.ts'
 import { whyNoKubectl } from '../kubernetes/kubectl.ts'
 import { findInPrometheus, NO_PROMETHEUS } from '../kubernetes/prometheus.ts'
@@ -26,6 +26,21 @@ const WITHOUT_PODS = [
     'metallb_allocator_services_allocated_total',
     'Services with an address and no node that answers: 7',
   ],
+] as const
+/** Values of the chart, and the only alert that fires at each percentage. */
+const FULL_POOLS = [
+  [
+    'by default',
+    {},
+    { 76: 'Usage75Percent', 85: 'Usage75Percent', 86: 'Usage85Percent', 99: 'Usage95Percent', 100: 'Exhausted' },
+  ],
+  [
+    'with thresholds in any order',
+    { addressPoolUsage: { thresholds: [{ percent: 90 }, { percent: 50 }, { percent: 100 }, { percent: 70 }] } },
+    { 51: 'Usage50Percent', 80: 'Usage70Percent', 91: 'Usage90Percent', 100: 'Exhausted' },
+  ],
+  ['if the last alert is off', { addressPoolExhausted: { enabled: false } }, { 100: 'Usage95Percent' }],
+  ['if the last alert excludes it', { addressPoolExhausted: { excludePools: 'la.' } }, { 100: 'Usage95Percent' }],
 ] as const
 const SCRAPES = 3
 const promtool = findInPrometheus('promtool')
@@ -99,6 +114,23 @@ describe('the alerts', { skip: promtool === undefined ? NO_PROMETHEUS : false },
     writeFileSync(join(folder, 'other.yaml'), stringify({ rule_files: ['rules.yaml'], evaluation_interval: '1m', tests }))
     check('test', 'rules', 'other.yaml')
   })
+  test('MetalLBBGPSessionDown names the pod and the address for a speaker of MetalLB', () => {
+    const alert = 'MetalLBBGPSessionDown'
+    const labels = { namespace: 'metallb-system', job: 'clarion', pod: 'speaker-1', peer: '192.0.2.1:179', vrf: 'default' }
+    const ofClarion = CASES.find((one) => one.alert === alert)
+    assert.ok(ofClarion !== undefined)
+    const summary = 'speaker-1 has no BGP session with 192.0.2.1:179'
+    writeFileSync(join(folder, 'metallb.yaml'), stringify(promtoolTest({ ...ofClarion, beside: [], labels, summary })))
+    check('test', 'rules', 'metallb.yaml')
+  })
+  for (const [when, values, alertByUse] of FULL_POOLS) {
+    test(`a pool has one alert for each family ${when}`, { skip: whyNoKubectl() ?? false }, async () => {
+      writeFileSync(join(folder, 'chart.yaml'), stringify({ groups: [{ name: 'chart', rules: await renderRules(values) }] }))
+      const tests = Object.entries(alertByUse).map(([used, alert]) => poolTest(Number(used), `MetalLBAddressPool${alert}`))
+      writeFileSync(join(folder, 'pool.yaml'), stringify({ rule_files: ['chart.yaml'], evaluation_interval: '1m', tests }))
+      check('test', 'rules', 'pool.yaml')
+    })
+  }
   for (const [cluster, lateMs, alerts] of [
     ['a healthy simulated cluster', 2, []],
     ['one whose timers are 60 ms late', 60, ['ClarionHeartbeatsLate']],
@@ -115,15 +147,33 @@ describe('the alerts', { skip: promtool === undefined ? NO_PROMETHEUS : false },
 })
 
 test('the chart has the same alerts', { skip: whyNoKubectl() ?? false }, async () => {
-  const lifetime: Lifetime = openLifetime()
-  const values = { prometheus: { prometheusRule: { enabled: true } } }
-  const objects = await openHelm('metallb-system', lifetime).template('metallb', values, ['--show-only', 'templates/alerts.yaml'])
-  lifetime.end()
-  const groups = at(objects[0], 'spec', 'groups')
-  const rules: readonly unknown[] = Array.isArray(groups) ? groups[0].rules : []
+  const rules = await renderRules({})
   const missing = alertRules().filter((rule) => !rules.some((one) => isDeepStrictEqual(one, rule)))
   assert.deepEqual([rules.length, missing], [alertRules().length, []])
 })
+
+async function renderRules(ofRule: object): Promise<readonly unknown[]> {
+  const lifetime: Lifetime = openLifetime()
+  const values = { prometheus: { prometheusRule: { enabled: true, ...ofRule } } }
+  const objects = await openHelm('metallb-system', lifetime).template('metallb', values, ['--show-only', 'templates/alerts.yaml'])
+  lifetime.end()
+  const groups = at(objects[0], 'spec', 'groups')
+  return Array.isArray(groups) ? groups[0].rules : []
+}
+
+/** A pool with 100 addresses in each family, of which `used` are used. */
+function poolTest(used: number, alert: string) {
+  const families = ['ipv4', 'ipv6']
+  const input_series = families.flatMap((family) =>
+    Object.entries({ used, free: 100 - used }).map(([state, count]) => ({
+      series: `clarion_pool_addresses{pool="lan",family="${family}",state="${state}"}`,
+      values: `${count}x10`,
+    })),
+  )
+  const exp_samples = families.map((family) => ({ labels: `{alertname="${alert}",family="${family}"}`, value: 1 }))
+  const expr = 'count by (alertname, family) (ALERTS{pool="lan"})'
+  return { interval: '1m', input_series, promql_expr_test: [{ expr, eval_time: '5m', exp_samples }] }
+}
 
 /** Scrapes all pods of a simulated cluster once a minute. */
 async function recordSeries(lateMs: number): Promise<readonly { readonly series: string; readonly values: string }[]> {
@@ -143,7 +193,7 @@ async function recordSeries(lateMs: number): Promise<readonly { readonly series:
 
 const annotationsOf = (rule: unknown, summary: string) => ({
   summary,
-  description: at(rule, 'annotations', 'description'),
+  description: fillIn(String(at(rule, 'annotations', 'description')), {}),
   runbook_url: at(rule, 'annotations', 'runbook_url'),
 })
 
@@ -158,9 +208,7 @@ function promtoolTest(alertCase: AlertCase) {
   const rule = alertRules().find((one) => one.alert === alert)
   const changing = [series, ...alike].map((name) => ({ series: name, values: valuesOf(alertCase) }))
   const none = { alertname: alert, exp_alerts: [] }
-  const description = String(at(rule, 'annotations', 'description'))
-    .replace(/\{\{ \$labels\.(\w+) \}\}/g, (_, label: string) => labels[label] ?? '')
-    .replace('{{ $value | printf "%.0f" }}', String(shown))
+  const description = fillIn(String(at(rule, 'annotations', 'description')), labels, shown)
   const annotations = { summary, description, runbook_url: at(rule, 'annotations', 'runbook_url') }
   return {
     rule_files: ['rules.yaml'],

@@ -7,12 +7,16 @@ import { isDeepStrictEqual } from 'node:util'
 import { whyNoRouter } from '@clarion/lab/bgp/routers'
 import { epoch } from '@clarion/lab/instruments/epoch'
 import { getHttp, watchArp } from '@clarion/lab/instruments/instruments'
-import type { Program } from '@clarion/lab/machine/processes'
+import { judge, type Program } from '@clarion/lab/machine/processes'
 import { whyNoLan } from '@clarion/lab/network/lane'
 import { buildLan, type Host, type Lan } from '@clarion/lab/network/topology'
+import { textAt } from '../../../packages/kinds/src/plain.ts'
 import { alertRules } from '../../../scripts/generate/chart/alerts.ts'
 import { dashboardPanels } from '../../../scripts/generate/dashboard/panels.ts'
+import { CASES, fillIn } from '../../unit/alert-cases.ts'
+import { toolPath } from '../kubernetes/kubectl.ts'
 import { findInPrometheus, NO_PROMETHEUS } from '../kubernetes/prometheus.ts'
+import { CLARION } from '../support/clarion.ts'
 import { eventually, METALLB_AT } from '../support/lane.ts'
 import { collectionAt } from '../support/manifest.ts'
 import { CONTROLLER, makePod, runPod, runSpeakerPod, SPEAKER } from '../support/manifest-pods.ts'
@@ -141,6 +145,34 @@ describe('a real Prometheus', {
   test('alerts about the two Services without an announcement, and about nothing else', () =>
     soon('alerts', alerts, ['ClarionServicePending pending', 'ClarionServiceNotAdvertised pending']))
 
+  test('the alerts name the namespace and the node', async () => {
+    const read = async (expr: string, label: string) => (await prometheus.query(expr)).map(({ metric }) => metric[label]).sort()
+    assert.deepEqual(await read('ALERTS{alertname=~"ClarionService.*"}', 'service_namespace'), ['default', 'default'])
+    assert.deepEqual(await read('clarion_build_info', 'node'), ['n1', 'n2', undefined])
+  })
+
+  test('each command in the text of an alert runs as printed', () => {
+    const here = { service_namespace: 'default', pool: 'web', name: 'tor', node: 'n1' }
+    const commands = alertRules().flatMap((rule) => {
+      const labels = Object.keys(CASES.find(({ alert }) => alert === rule.alert)?.labels ?? {})
+      const own = Object.fromEntries(Object.entries(here).filter(([label]) => labels.includes(label)))
+      const text = `${textAt(rule, 'annotations', 'description')}`
+      const texts = [fillIn(text, own), ...(text.includes('{{ with') ? [fillIn(text, {})] : [])]
+      return texts.flatMap((one) => Array.from(one.matchAll(/`(.+?)`/g), ([, command = '']) => command))
+    })
+    const [home] = lan.others
+    assert.ok(home !== undefined && commands.length > 12)
+    const env = [`KUBECONFIG=${stage.lane.server.kubeconfig('admin')}`, `KUBECACHEDIR=${stage.lane.server.folder}`]
+    for (const command of new Set(commands)) {
+      const [name, ...words] = command.split(' ')
+      const path = name === 'clarion' ? [process.execPath, CLARION] : [toolPath('kubectl')]
+      const { code, output } = judge(home, 'env', [...env, ...path, ...words])
+      // doctor exits with 1, because two Services here have a problem.
+      assert.equal(code, words[0] === 'doctor' ? 1 : 0, `${command}: ${output}`)
+      if (words[0] === 'doctor') assert.match(output, /out-of-reach[\s\S]*unseen|unseen[\s\S]*out-of-reach/, command)
+    }
+  })
+
   if (RECORDS)
     test('events for the picture', async () => {
       const [, second] = speakers
@@ -155,7 +187,11 @@ describe('a real Prometheus', {
     const sessions = async () => (await prometheus.query('{__name__=~"metallb_(bgp|bfd)_session_up"} == 1')).length
     await soon('BGP and BFD to be up', sessions, 4)
     await router.kill()
-    await eventually('the alert', async () => (await alerts()).includes('MetalLBBGPSessionDown pending'))
+    const named = async () =>
+      (await prometheus.query('ALERTS{alertname="MetalLBBGPSessionDown"}'))
+        .map(({ metric }) => `${metric.node} ${metric.name}`)
+        .sort()
+    await soon('the alerts', named, ['n1 tor', 'n2 tor'])
   })
 
   test('when advertisements are gone with their CRD, panels and alerts show it', async () => {

@@ -49,10 +49,10 @@ export interface AnnouncedConditions {
   decided(key: ServiceKey): void
   /** Sets the configuration that the speakers use. `formerOf` gives the earlier one of a Service whose pool an edit has removed. */
   use(config: Configuration, formerOf?: FormerConfigOf): void
-  /** Counts the Services that have an address but no usable advertisement. */
+  /** Lists the Services that have an address but no usable advertisement. */
   readonly uncovered: Coverages['uncovered']
-  /** Counts the advertised Services that no speaker announces. Returns undefined while the speakers' reports are unknown. */
-  silent(): number | undefined
+  /** Lists the advertised Services that no speaker announces. Returns undefined while the speakers' reports are unknown. */
+  silent(): readonly ServiceKey[] | undefined
   /** Checks all Services again. It must be called whenever the leadership begins or resumes, because no work is kept without it. */
   lead(isNewLead: boolean): void
   stop(): void
@@ -214,7 +214,7 @@ class ServiceConditions implements AnnouncedConditions {
 
   uncovered: Coverages['uncovered'] = () => this.#coverages.uncovered()
 
-  silent(): number | undefined {
+  silent(): readonly ServiceKey[] | undefined {
     if (!hasCurrentReports(this.#options.cluster)) return undefined
     return this.#coverages.silent((key) => this.#findReports(key).some((report) => answers(report) && !this.#isDown(report.node)))
   }

@@ -28,10 +28,10 @@ export interface Coverages {
    * whose pool is gone, because speakers still announce it from that.
    */
   use(config: Configuration, formerOf?: FormerConfigOf): readonly ServiceKey[]
-  /** Counts the Services without any advertisement, and those with only a BGPAdvertisement but no peer. */
-  uncovered(): Readonly<Record<'NotAdvertised' | 'OnlyBGPAdvertised', number>>
-  /** Counts the advertised Services that no speaker announces. `isAnnounced` says whether a speaker reports one in layer 2. */
-  silent(isAnnounced: (key: ServiceKey) => boolean): number
+  /** Lists the Services without any advertisement, and those with only a BGPAdvertisement but no peer. */
+  uncovered(): Readonly<Record<'NotAdvertised' | 'OnlyBGPAdvertised', readonly ServiceKey[]>>
+  /** Lists the advertised Services that no speaker announces. `isAnnounced` says whether a speaker reports one in layer 2. */
+  silent(isAnnounced: (key: ServiceKey) => boolean): readonly ServiceKey[]
 }
 
 export function createCoverages(
@@ -72,24 +72,25 @@ export function createCoverages(
       return [...new Set([...services.keys(), ...coverageByService.keys()])].filter(refresh)
     },
     uncovered() {
-      const count = { NotAdvertised: 0, OnlyBGPAdvertised: 0 }
+      const unadvertised: ServiceKey[] = []
+      const unpeered: ServiceKey[] = []
       for (const [key, { by }] of coverageByService) {
         const reach = by === 'OnlyBGP' ? reachOf(key) : undefined
-        if (by === 'None') count.NotAdvertised++
-        else if (reach !== undefined && isUnpeered(reach)) count.OnlyBGPAdvertised++
+        if (by === 'None') unadvertised.push(key)
+        else if (reach !== undefined && isUnpeered(reach)) unpeered.push(key)
       }
-      return count
+      return { NotAdvertised: unadvertised, OnlyBGPAdvertised: unpeered }
     },
     silent(isAnnounced) {
-      let count = 0
+      const silent: ServiceKey[] = []
       for (const [key, { by }] of coverageByService) {
         if (by === 'None' || by === 'Others' || isAnnounced(key)) continue
         const reach = reachOf(key)
         const hasPeer = reach !== undefined && !isUnpeered(reach)
         const isRouted = reach !== undefined && !('why' in reach)
-        if ((by === 'L2' || hasPeer) && !isRouted) count++
+        if ((by === 'L2' || hasPeer) && !isRouted) silent.push(key)
       }
-      return count
+      return silent
     },
   }
 }

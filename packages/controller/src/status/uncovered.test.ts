@@ -43,23 +43,23 @@ test('a missing announcement is written once with its reason and an event, and w
   conditions.use(configOf('web', 'lab'))
   await advance(10_000)
   expect(reasons()).toEqual(['NoSpeakerAnnounces', 'NoSpeakerAnnounces'])
-  expect(conditions.uncovered()).toEqual({ NotAdvertised: 0, OnlyBGPAdvertised: 0 })
-  expect(conditions.silent()).toBe(2)
+  expect(conditions.uncovered()).toEqual({ NotAdvertised: [], OnlyBGPAdvertised: [] })
+  expect(conditions.silent()).toHaveLength(2)
 
   expect(world.told).toEqual(['Warning NoSpeakerAnnounces shop/s0', 'Warning NoSpeakerAnnounces shop/s1'])
 
   for (const list of [world.written, world.uncovered, world.told]) list.length = 0
   conditions.use(configOf('lab'))
-  expect(conditions.silent()).toBe(1) // no advertisement is expected for the other one
+  expect(conditions.silent()).toHaveLength(1) // no advertisement is expected for the other one
   await advance(10_000)
   expect(reasons()).toEqual(['NotAdvertised', 'NoSpeakerAnnounces'])
   expect(world.written).toEqual(['False shop/s0']) // the other one did not change
-  expect(conditions.uncovered()).toEqual({ NotAdvertised: 1, OnlyBGPAdvertised: 0 })
+  expect(conditions.uncovered()).toEqual({ NotAdvertised: ['shop/s0'], OnlyBGPAdvertised: [] })
 
   conditions.use(configOf('lab', 'web by BGP'))
   await advance(10_000)
   expect(reasons()).toEqual(['OnlyBGPAdvertised', 'NoSpeakerAnnounces'])
-  expect(conditions.uncovered()).toEqual({ NotAdvertised: 0, OnlyBGPAdvertised: 1 })
+  expect(conditions.uncovered()).toEqual({ NotAdvertised: [], OnlyBGPAdvertised: ['shop/s0'] })
 
   conditions.use(configOf('lab', 'web for nobody'))
   await advance(10_000)
@@ -93,21 +93,21 @@ test('a Service with another address or other labels is checked again', async ()
   conditions.use(configOf('lab'))
   const view = services.get('shop/s0')
   if (view === undefined) throw new Error('no Service')
-  expect(conditions.uncovered().NotAdvertised).toBe(1)
+  expect(conditions.uncovered().NotAdvertised).toHaveLength(1)
   services.set(view.key, { ...view, ips: [ip('198.51.100.1')] })
   conditions.changed([{ kind: 'service', key: view.key }])
-  expect(conditions.uncovered().NotAdvertised).toBe(0)
+  expect(conditions.uncovered().NotAdvertised).toHaveLength(0)
   services.delete(view.key)
   conditions.changed([{ kind: 'service', key: view.key }])
   await advance(10_000)
-  expect(conditions.uncovered()).toEqual({ NotAdvertised: 0, OnlyBGPAdvertised: 0 })
+  expect(conditions.uncovered()).toEqual({ NotAdvertised: [], OnlyBGPAdvertised: [] })
 })
 
 test('a report from a node that is not ready any more does not count', () => {
   const { conditions, announce, nodes } = announcedStage(1)
   conditions.use(configOf('web'))
   announce('shop/s0', ON_A)
-  expect(conditions.silent()).toBe(0)
+  expect(conditions.silent()).toHaveLength(0)
   nodes.set('a', {
     name: 'a',
     labels: new Map(),
@@ -116,5 +116,5 @@ test('a report from a node that is not ready any more does not count', () => {
     outOfService: false,
     unschedulable: false,
   })
-  expect(conditions.silent()).toBe(1)
+  expect(conditions.silent()).toHaveLength(1)
 })

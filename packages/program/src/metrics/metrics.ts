@@ -31,14 +31,17 @@ function collectProcessMetrics(registry: Registry): void {
   }
 }
 
-export function commonMetrics(version: string): CommonMetrics {
+/** `node` is the node of a speaker. */
+export function commonMetrics(version: string, node?: string): CommonMetrics {
   const registry = new Registry()
   collectProcessMetrics(registry)
   const registers = [registry]
-  new Gauge({ name: 'clarion_build_info', help: 'Version of this program; always 1.', labelNames: ['version'], registers }).set(
-    { version },
-    1,
-  )
+  new Gauge({
+    name: 'clarion_build_info',
+    help: 'Version of this program, and the node of a speaker; always 1.',
+    labelNames: ['version', 'node'],
+    registers,
+  }).set(node === undefined ? { version } : { version, node }, 1)
   const stale = new Gauge({
     name: 'clarion_kube_stale',
     help: 'Kinds of objects whose watch is stale: the API server cannot be reached, or refuses.',

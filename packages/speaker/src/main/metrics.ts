@@ -45,11 +45,11 @@ export interface SpeakerMetrics extends CommonMetrics {
 }
 
 export function speakerMetrics(version: string, node: string): SpeakerMetrics {
-  const common = commonMetrics(version)
+  const common = commonMetrics(version, node)
   const registers = [common.registry]
   let announced: () => Iterable<AnsweredFor> = () => []
   let bgp: BgpSource | undefined
-  registerSessionMetrics(common.registry, () => bgp?.sessions() ?? [])
+  registerSessionMetrics(common.registry, node, () => bgp?.sessions() ?? [])
   const announcing = new Gauge({
     name: 'metallb_speaker_announced',
     help: 'Addresses this node answers for.',
