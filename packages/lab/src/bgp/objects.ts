@@ -54,7 +54,10 @@ export const manyServices = (count: number, nodes: readonly Host[]): readonly ob
   Array.from({ length: count }, (_, i) => serviceObjects(`s${i}`, [`198.18.${i >> 8}.${i & 255}`], nodes)).flat()
 
 /** A node and its speaker's pod. */
-export function nodeObjects({ name, ip, ip6 }: Host, { isCordoned = false, isPodDeleted = false } = {}): readonly object[] {
+export function nodeObjects(
+  { name, ip, ip6 }: Host,
+  { isCordoned = false, isPodDeleted = false, nodeLabels = {} } = {},
+): readonly object[] {
   const labels = Object.fromEntries(SPEAKER_LABELS.split(',').map((label) => label.split('=')))
   const deletionTimestamp = isPodDeleted ? new Date().toISOString() : undefined
   const addresses = [ip, ip6].map((address) => ({ type: 'InternalIP', address }))
@@ -62,7 +65,7 @@ export function nodeObjects({ name, ip, ip6 }: Host, { isCordoned = false, isPod
     {
       apiVersion: 'v1',
       kind: 'Node',
-      metadata: { name, labels: { 'kubernetes.io/hostname': name } },
+      metadata: { name, labels: { 'kubernetes.io/hostname': name, ...nodeLabels } },
       spec: { unschedulable: isCordoned },
       status: { addresses, conditions: [{ type: 'Ready', status: 'True' }] },
     },

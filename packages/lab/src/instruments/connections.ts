@@ -1,8 +1,8 @@
 /**
- * `connections.ts ADDRESS PORT RATE` is a TCP client for an echo server. It opens RATE short connections a second, and also keeps
- * one long connection busy. On the line `stop` or on SIGTERM it waits for late answers, and prints the result.
+ * `connections.ts ADDRESS PORT RATE HELD` is a TCP client for an echo server. It opens RATE short connections a second, and also keeps
+ * HELD long connections busy. On the line `stop` or on SIGTERM it waits for late answers, and prints the result.
  *
- * It prints {msg: sending}, then {msg: held, why} whenever the long connection breaks, and last {msg: result,
+ * It prints {msg: sending}, then {msg: held, why} whenever a long connection breaks, and last {msg: result,
  * ...ConnectionsResult}.
  */
 import { connect, type Socket } from 'node:net'
@@ -16,14 +16,14 @@ export interface ConnectionsResult {
   readonly failed: Readonly<Record<string, number>>
   /** Connections that took about a second or more, which suggests a retransmission. */
   readonly slow: number
-  /** How often the long connection broke and was opened again. */
+  /** How often a long connection broke and was opened again. */
   readonly heldLost: number
 }
 
 const ANSWER_TIMEOUT_MS = 5_000
 const SLOW_MS = 900
 const HELD_EVERY_MS = 50
-const [host = '', port, rate] = process.argv.slice(2)
+const [host = '', port, rate, heldCount = 1] = process.argv.slice(2)
 const print = (line: object) => void process.stdout.write(`${JSON.stringify(line)}\n`)
 
 let [opened, answered, slow, heldLost] = [0, 0, 0, 0]
@@ -89,12 +89,12 @@ const ticking = setInterval(() => {
   }
 }, 5)
 
-const held = runLongConnection()
+const held = Array.from({ length: Number(heldCount) }, runLongConnection)
 async function stop(): Promise<void> {
   if (stopped) return
   stopped = true
   clearInterval(ticking)
-  await Promise.all([...open, held])
+  await Promise.all([...open, ...held])
   print({ msg: 'result', opened, answered, failed, slow, heldLost } satisfies { msg: string } & ConnectionsResult)
   process.exit(0)
 }

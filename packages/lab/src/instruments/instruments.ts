@@ -79,14 +79,19 @@ export interface Connections {
   stop(): Promise<ConnectionsResult>
 }
 
-/** Starts to open `rate` connections a second to a TCP echo, beside one that stays open. */
+/** Starts to open `rate` connections a second to a TCP echo, beside `held` that stay open. */
 export async function startConnections(
   host: Host,
-  { address, port, rate }: { readonly address: string; readonly port: number; readonly rate: number },
+  {
+    address,
+    port,
+    rate,
+    held = 1,
+  }: { readonly address: string; readonly port: number; readonly rate: number; readonly held?: number },
   lifetime: Lifetime,
 ): Promise<Connections> {
   const connections = start(
-    { name: `connections to ${address}`, host, urgent: true, ...program('connections', [address, port, rate]) },
+    { name: `connections to ${address}`, host, urgent: true, ...program('connections', [address, port, rate, held]) },
     lifetime,
   )
   await connections.log.message('sending', DEFAULT_WAIT)
