@@ -209,7 +209,7 @@ describe('after a pulled cable on one of two LANs', () => {
 describe('beside 60 VLANs without a pool', () => {
   const LINKS = Array.from({ length: 61 }, (_, i) => i + 1)
   const ONE_POOL = { expectsClients: (link: number) => link === POOL_LAN }
-  /** Speakers of 0.15 give all links the same share of the heartbeats. */
+  /** With a pool on every VLAN, all links get the same share of the heartbeats. */
   const ALL_ALIKE = { expectsClients: () => true }
 
   test.each([
