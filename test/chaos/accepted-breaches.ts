@@ -18,8 +18,6 @@ const ACCEPTED: readonly AcceptedBreach[] = [
   // All nodes return from a long cut.
   movesIn(494, '192.0.2.160'),
   movesIn(640, '192.0.2.166'),
-  // A cut of 0.3 s ends just as a node takes the address. The owner corrects that within 50 ms.
-  movesIn(983, '192.0.2.166'),
   // A filter of gossip returns after 3 s.
   movesIn(1033, '2001:db8:1::158'),
   // The cut of a group of nodes ends while they repeat the announcements of a hundred Services.
