@@ -16,7 +16,7 @@ clusterTest('two uplinks', 'frr', 1, async (cluster, t) => {
   const ports = UPLINKS.map((uplink) => portOf(n1, uplink))
   // The first port advertises only zeros, as RouterOS does.
   const zeros = `interface ${ports[0]}\n ipv6 nd ra-lifetime 0\n ipv6 nd ra-hop-limit 0\nexit\n`
-  const withPorts = (config: string) => zeros + ports.reduce((text, port) => text.replace('<interface-to-n1>', port), config)
+  const withPorts = (config: string) => zeros + config.replaceAll(/<interface-to-(\S+)>/g, '$1')
   const router = await cluster.startRouter('frr', withPorts)
   cluster.startSpeaker(n1)
   const linkLocals = UPLINKS.map((uplink) => linkLocalOn(n1, uplink))

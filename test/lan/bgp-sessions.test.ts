@@ -12,6 +12,7 @@ const PLACEHOLDERS: Readonly<Record<string, string>> = {
   '<password>': 's3cret',
   '<router-as>': '64500',
   '<interface-to-n1>': 'n1-up_2',
+  '<interface-to-n1-up_2>': 'n1-up_2',
   '<link-local-address-of-n1>': N1_LINK_LOCAL,
 }
 const SOON = { connectTime: '1s' }

@@ -92,7 +92,7 @@ function writeNeighbors(session: RouterSession): readonly string[] {
   return nodes.flatMap((node) => {
     const head = `protocol bgp ${nameProtocol(peer, node)} from ${template}`
     if (!node.isLinkLocal) return [`${head} { neighbor ${addressOf(peer, node)} as ${nodeAs(peer)}; }`]
-    const link = `interface "${interfaceTo(node)}"`
+    const link = `interface "${interfaceTo(peer, node)}"`
     return [
       ...when('interface' in peer.at, `protocol radv { ${link} { default lifetime 0; prefix ::/0 { skip; }; }; }`),
       `${head} { neighbor ${addressOf(peer, node)} as ${nodeAs(peer)}; ${link}; }`,

@@ -75,7 +75,11 @@ export function addressOf(peer: BgpPeerView, node: Neighbor): string {
   return peer.sourceAddress ?? node.address ?? `<address-of-${identifier(node.name)}>`
 }
 
-export const interfaceTo = (node: Neighbor): string => `<interface-to-${identifier(node.name)}>`
+/** An unnumbered peer's placeholder names the node's interface too, because one node can have several uplinks to a router. */
+export function interfaceTo({ at }: BgpPeerView, node: Neighbor): string {
+  const ends = 'interface' in at ? [node.name, at.interface] : [node.name]
+  return `<interface-to-${ends.map(identifier).join('-')}>`
+}
 
 /** The intervals are in milliseconds. */
 export interface BfdTimes {
