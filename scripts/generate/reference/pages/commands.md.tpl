@@ -63,7 +63,7 @@ With `--strict`, warnings also cause exit code 1. Lines that begin with `Not che
   and `plan` does not warn when the announced one gives up that IP.
 - After a confirmation, Services may get their new IPs in another order than the second table shows.
 - If the edit fulfils an older request, as by adding the pool that a Service names, that move causes exit code 1 too.
-- [The token of a hold](../change-a-pool.md#confirm-a-mass-release) is `holdToken` in JSON.
+- [The token](holds.md#parts-and-tokens) for the edit's parts of a hold is `holdToken` in JSON.
 - All Services that name an edited reservation are held, even if it has room for only one.
 - If you edit only Services, a hold of other Services causes only a warning.
 - It assumes that a new Service has a ready pod on every node, and that the nodes' subnets are /24 and /64.
