@@ -35,11 +35,33 @@ const isUnreachable = (facts: Facts, node: string): boolean =>
       serves(facts, other) && cardsOf(facts, other).some((from) => cardsOf(facts, node).some((to) => passes(facts, from, to))),
   )
 
+/** Speakers that hear each other probe the gateway only this often. */
+const GATEWAY_PROBE_MS = 60_000
+
 /**
- * Whether the speakers can know on which side of a cut the clients are. Some speaker must be there, and hear the gateway, or be on the
- * larger side with another speaker. Otherwise a view must still show the true owner, but may show those on the other side too.
+ * Whether a group of speakers has lost the clients without a sign of it. They were the only ones on the LAN and still hear each other, so
+ * nobody fell silent for them. They say the same as a group that clients do reach: views.slow.test.ts shows that.
  */
-function isDecidable(facts: Facts): boolean {
+function hasUnnoticedCut(epochs: readonly Epoch[]): boolean {
+  const now = epochs.at(-1)?.from ?? 0
+  return epochs.some(({ from }, index) => {
+    const before = epochs[index - 1]?.facts
+    const group = before?.nodes.filter((node) => serves(before, node)) ?? []
+    const isCutOffTogether = ({ facts }: Epoch): boolean =>
+      group.every((node) => isRunning(facts, node) && !isOnLan(facts, node)) &&
+      group.every((a) => group.every((b) => passes(facts, lanCard(facts, a), lanCard(facts, b))))
+    return group.length > 1 && now - from < GATEWAY_PROBE_MS && epochs.slice(index).every(isCutOffTogether)
+  })
+}
+
+/**
+ * Whether the speakers can know, in the epoch at `index`, on which side of a cut the clients are. Some speaker must be there, and hear the
+ * gateway, or be on the larger side with another speaker. And those on the other side must have had a sign of the cut. Otherwise a view
+ * must still show the true owner. It may show those on the other side too, if it says that it is unsure.
+ */
+function isDecidable(epochs: readonly Epoch[], index = epochs.length - 1): boolean {
+  const facts = epochs[index]?.facts
+  if (facts === undefined || hasUnnoticedCut(epochs.slice(0, index + 1))) return false
   const serving = facts.nodes.filter((node) => serves(facts, node))
   const cutOff = facts.nodes.filter(
     (node) => isRunning(facts, node) && !isOnLan(facts, node) && !facts.has('cable-out', node, 'lan'),
@@ -53,10 +75,30 @@ const isMinority = (some: readonly string[], facts: Facts): boolean => 2 * some.
 export const areAllSilent = (facts: Facts): boolean => !facts.nodes.some((node) => canBeAsked(facts, node))
 
 export function* judgeStory(story: Story, wire: Wire, facts: Facts): Iterable<string> {
-  const isExact = isDecidable(facts) && !facts.has(BLACKOUT)
+  const isExact = isDecidable(wire.epochs) && !facts.has(BLACKOUT)
   yield* judgeOwners(story, wire, facts, isExact)
   if (isExact) yield* judgeNodes(story, facts)
+  yield* judgeDoubt(story, wire, facts, isExact)
   yield* judgeMoves(story, wire)
+  const isSilent = areAllSilent(facts) && facts.nodes.some((node) => hasPod(facts, node))
+  if (isSilent && story.page !== undefined && story.page.pace !== 'not live') yield `OldAsLive: the pace is "${story.page.pace}"`
+}
+
+/** While speakers on both sides of a cut can be asked, a view is either right about the owners, or says that it is unsure. */
+function* judgeDoubt(
+  { isUnsure, owners, unannounced }: Story,
+  { answers }: Wire,
+  facts: Facts,
+  isExact: boolean,
+): Iterable<string> {
+  if (isUnsure === true && isExact) yield 'FalseDoubt: the speakers can know where the clients are'
+  if (isUnsure !== false || isExact || facts.has(BLACKOUT) || !facts.nodes.some((node) => serves(facts, node))) return
+  for (const { key, ips } of servicesOf(facts)) {
+    const truth = ips.flatMap((ip) => answers.get(ip) ?? [])
+    const hasFalseOwner = owners?.get(key)?.some((node) => !truth.includes(node)) === true
+    const hidesOutage = unannounced?.includes(key) === false && truth.length === 0
+    if (hasFalseOwner || hidesOutage) yield `HiddenDoubt: ${key} is shown on [${owners?.get(key)}], and the wire has [${truth}]`
+  }
 }
 
 function* judgeOwners({ owners, unannounced, page }: Story, { answers }: Wire, facts: Facts, isExact: boolean): Iterable<string> {
@@ -95,8 +137,9 @@ function* judgeNodes({ lost, standbys }: Story, facts: Facts): Iterable<string> 
  * unconfirmed. If no speaker at all is with the clients, the wire shows nothing, while addresses still move between the nodes.
  */
 function mayBeMistaken({ at, doubt }: { readonly at: number; readonly doubt?: string | undefined }, { epochs }: Wire): boolean {
-  const since = epochs.slice(epochs.findLastIndex(({ from }) => from <= at)).map(({ facts }) => facts)
-  if (doubt === 'Unconfirmed') return since.some((facts) => !isDecidable(facts) || facts.has(BLACKOUT))
+  const first = epochs.findLastIndex(({ from }) => from <= at)
+  const since = epochs.slice(first).map(({ facts }) => facts)
+  if (doubt === 'Unconfirmed') return since.some((facts, i) => !isDecidable(epochs, first + i) || facts.has(BLACKOUT))
   const [then] = since
   return then !== undefined && !then.nodes.some((node) => serves(then, node))
 }
@@ -126,8 +169,8 @@ function mustBeListed(move: WireMove, { epochs }: Wire, wasFollowed: boolean): b
   const index = epochs.findLastIndex(({ from }) => from <= move.at)
   const [before, during] = [epochs[index - 1], epochs[index]]
   if (before === undefined || during === undefined) return false
-  if (![before.facts, during.facts].every(isDecidable) || seemsCutOff(during.facts) || !serves(before.facts, move.from))
-    return false
+  if (!isDecidable(epochs, index - 1) || !isDecidable(epochs, index)) return false
+  if (seemsCutOff(during.facts) || !serves(before.facts, move.from)) return false
   const isFailback = serves(during.facts, move.from) && move.at - during.from >= EARLIEST_FAILBACK_MS
   if (!isFailback && !serves(before.facts, move.to)) return false
   const since = epochs.slice(index, wasFollowed ? index + 2 : undefined)

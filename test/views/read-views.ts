@@ -27,6 +27,8 @@ export interface Story {
   readonly lost?: readonly string[]
   /** The nodes that it presents as able to take a Service over. */
   readonly standbys?: readonly string[]
+  /** It says that it does not know which nodes the clients reach. */
+  readonly isUnsure?: boolean
   readonly moves?: readonly Move[]
   readonly page?: View
 }
@@ -34,6 +36,8 @@ export interface Story {
 const GATHER_MS = 200
 
 const namesIn = (text = ''): readonly string[] => text.match(/\bn\d\b/g) ?? []
+const admitsDoubt = (texts: readonly string[]): boolean =>
+  texts.some((text) => /not known which nodes the clients reach/.test(text))
 const distinct = (names: readonly string[]): readonly string[] => [...new Set(names)].sort()
 
 type Row = { readonly node: string | null; readonly standsInFor?: string | null | undefined }
@@ -68,7 +72,12 @@ export function follow({ connection, clock }: Stage, name: string) {
     const nodes = new Map(printed.flatMap((event) => (event.type === 'node' ? [[event.node, event.lost]] : [])))
     const lost = [...nodes].flatMap(([node, isLost]) => (isLost ? node : []))
     const moves = new Map(printed.flatMap((event) => (event.type === 'move' ? [[event.id, event]] : [])))
-    return { view: `${name} owners --watch`, owners: ownersOf([...addresses.values()].flat()), lost, moves: [...moves.values()] }
+    const notes = new Map(
+      printed.flatMap((event) => (event.type === 'note' ? [[event.note.replace(/: .*/s, ''), event.over]] : [])),
+    )
+    const isUnsure = admitsDoubt([...notes].flatMap(([note, isOver]) => (isOver ? [] : note)))
+    const owners = ownersOf([...addresses.values()].flat())
+    return { view: `${name} owners --watch`, owners, lost, isUnsure, moves: [...moves.values()] }
   }
 
   let lastStates = NOT_INSPECTED.states
@@ -86,13 +95,13 @@ export function follow({ connection, clock }: Stage, name: string) {
     )
     const dialogs = await Promise.all(
       rows.map(async ([key]) => {
-        const { tables } = await describeSubject({ kind: 'service', name: key }, survey, commandsAt({ given: new Set() }))
+        const { tables, notes } = await describeSubject({ kind: 'service', name: key }, survey, commandsAt({ given: new Set() }))
         const read = (title: string) => tables.find((table) => table.title.startsWith(title))?.rows ?? []
         const owners = read('Announced by').flatMap(
           ([, node, how]) => /speaker of (n\d) restarts/.exec(how?.text ?? '')?.[1] ?? namesIn(node?.text),
         )
         const standbys = read('Who may').flatMap(([node, role]) => (role?.text.startsWith('standby') ? namesIn(node?.text) : []))
-        return { key, owners: distinct(owners), standbys }
+        return { key, owners: distinct(owners), standbys, notes }
       }),
     )
     return [
@@ -101,6 +110,7 @@ export function follow({ connection, clock }: Stage, name: string) {
         owners: new Map(rows.map(([key, node]) => [key, distinct(namesIn(node))])),
         unannounced: rows.flatMap(([key, node]) => (node === 'not announced' ? key : [])),
         lost: page.nodes.flatMap((node) => (node.isLost ? node.name : [])),
+        isUnsure: admitsDoubt([page.verdict.title, page.verdict.more]),
         moves: report.moves,
         page,
       },
@@ -109,6 +119,7 @@ export function follow({ connection, clock }: Stage, name: string) {
       {
         view: `${name} page’s dialogs`,
         owners: new Map(dialogs.map(({ key, owners }) => [key, owners])),
+        isUnsure: dialogs.every(({ notes }) => admitsDoubt(notes)),
         standbys: dialogs.flatMap(({ standbys }) => standbys),
       },
     ]
@@ -139,10 +150,21 @@ export async function runCommands({ connection, clock }: Stage): Promise<readonl
   )
   const isStandby = (standing: string): boolean => standing === 'NotOwner' || standing === 'Returning'
   return [
-    { view: 'owners', owners: ownersOf(owners), lost: notes.flatMap((note) => /^(n\d) is lost$/.exec(note)?.[1] ?? []) },
-    { view: 'doctor', unannounced: subjectsOf('unanswered'), lost: subjectsOf('lost') },
+    {
+      view: 'owners',
+      owners: ownersOf(owners),
+      isUnsure: admitsDoubt(notes),
+      lost: notes.flatMap((note) => /^(n\d) is lost$/.exec(note)?.[1] ?? []),
+    },
+    {
+      view: 'doctor',
+      unannounced: subjectsOf('unanswered'),
+      lost: subjectsOf('lost'),
+      isUnsure: admitsDoubt(findings.map(({ message }) => message)),
+    },
     {
       view: 'explain',
+      isUnsure: explanations.every(({ announcement }) => admitsDoubt(announcement.notes)),
       owners: new Map(
         explanations.map(({ service, announcement: { from, owners } }) => [service, from === 'computed' ? [] : nodesOf(owners)]),
       ),

@@ -35,6 +35,8 @@ test.each([
   ['the only node on the LAN gets its cable back after half a minute', 10120],
   ['gossip loses a node whose heartbeats arrive on the LAN', 20072],
   ['a speaker starts in a group that is cut off, and takes IPs back there', 20168],
+  ['a group was cut off while it was alone, so that the views must admit their doubt', 4147],
+  ['a node has booted during a cut, and is then left alone on a LAN without a gateway', 70059],
 ])(
   'each view tells what the wire shows when %s (history %i)',
   async (_, seed) => {
@@ -43,7 +45,7 @@ test.each([
   120_000,
 )
 
-/** The judge demands the true owner here too, so about one history in a hundred fails, such as 4147. */
+/** No view can tell these two apart, so `isDecidable` of the judge leaves such a cut out. */
 test('a limit: the speakers say the same whether or not clients reach a group that was split off while it was alone', async () => {
   const frozen = ['pause n2', 'cable-out n2 lan']
   async function play(split: readonly string[]) {

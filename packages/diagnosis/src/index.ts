@@ -69,6 +69,7 @@ export { TrialMemory } from './connect/trial-memory.ts'
 export { type Inspection, inspectCluster, joinEvidence } from './evidence/evidence.ts'
 export {
   type Assignments,
+  areOwnersKnown,
   groupServices,
   hasOtherAnnouncer,
   listAssignments,

@@ -6,6 +6,7 @@ import type { Decided } from '../cluster/decide.ts'
 import { statusesOf } from '../cluster/statuses.ts'
 import type { Evidence } from '../evidence/evidence.ts'
 import { hasOtherAnnouncer } from '../evidence/survey.ts'
+import { describeUndecided } from '../ownership/ownership.ts'
 import { believeOwners, computedPart, reportedPart } from '../reports/announcement-part.ts'
 import { bgpPart } from '../reports/bgp-part.ts'
 import type { AnnouncementPart, CandidatePart, Explanation } from '../reports/explanation.ts'
@@ -38,7 +39,8 @@ function explainLayer2(
   const candidates = part.candidates.map((candidate) =>
     candidate.standing === 'NoSpeaker' && lacksSpeaker(candidate.node, facts) ? { ...candidate, remedy: RUN_SPEAKER } : candidate,
   )
-  return { ...part, candidates, notes: [...part.notes, ...('silent' in reported ? reported.silent : [])] }
+  const notes = [...part.notes, ...describeUndecided(speakers), ...('silent' in reported ? reported.silent : [])]
+  return { ...part, candidates, notes }
 }
 
 interface Sources {

@@ -14,7 +14,7 @@ import { HANDOVER_MS, type Testimony } from '../ownership/testimony.ts'
 import { FollowedSpeaker, type FollowerDeps, MIN_SKEW_MS } from './followed-speaker.ts'
 import { MoveLog } from './move-log.ts'
 import type { SpeakersReport } from './report.ts'
-import { reportSpeakers, type Testimonies } from './report-speakers.ts'
+import { type Memory, reportSpeakers, type Testimonies } from './report-speakers.ts'
 
 const READY_WITHIN_MS = 3_000
 const SYNC_INTERVAL_MS = 500
@@ -47,6 +47,8 @@ export function followSpeakers(connection: ClusterConnection, options: FeedOptio
   const { onChange, clock = systemClock, wallNow = Date.now } = options
   const followed = new Map<string, FollowedSpeaker>()
   const moves = new MoveLog()
+  const memory: Memory = { moves }
+  const startedAt = new Date(wallNow()).toISOString()
   const ready = Promise.withResolvers<void>()
   const cancelWait = clock.after(READY_WITHIN_MS, ready.resolve)
   let cancelSync = (): void => {}
@@ -63,6 +65,12 @@ export function followSpeakers(connection: ClusterConnection, options: FeedOptio
     const areOld = lastHeard.length > 0 && areAllSilent() && !hasOtherAnnouncer(connection)
     return { testimonies: areOld ? lastHeard : listTestimonies(), areOld }
   }
+
+  /** Whether speakers should answer, but none ever has. A refused permission is no silence, and a folder need not have a local speaker. */
+  const areUnheard = (): boolean =>
+    lastHeard.length === 0 &&
+    connection.speakers().some(({ pod }) => pod !== undefined) &&
+    !followed.values().some(({ isForbidden }) => isForbidden)
 
   const following: FollowerDeps = {
     clock,
@@ -105,7 +113,10 @@ export function followSpeakers(connection: ClusterConnection, options: FeedOptio
 
   return {
     ready: ready.promise,
-    report: () => reportSpeakers(connection, [...followed.values()], chooseTestimonies(), moves),
+    report: () => ({
+      ...reportSpeakers(connection, [...followed.values()], chooseTestimonies(), memory),
+      unheardSince: areUnheard() ? startedAt : undefined,
+    }),
     close() {
       cancelWait()
       cancelSync()

@@ -5,7 +5,8 @@
  * 1. A link is cut off if it and another node's link on that LAN miss each other, and only the other one knows that clients reach it.
  * 2. A node is missed if most of the other speakers miss it. Those that are unplugged, or with a link that is cut off, have no vote.
  *
- * If neither side knows that clients reach it, both count as present, and both are shown as owners.
+ * If neither side knows that clients reach it, or both believe it, both count as present and are shown as owners. The views then say that
+ * they are unsure. But a cut that was decided stays so while it lasts, because a speaker that stalls doubts its own link for some seconds.
  */
 import type { ClusterFacts } from '@clarion/cluster'
 import type { LinkState, SpeakerSummary } from '@clarion/core'
@@ -20,15 +21,22 @@ export interface Absences {
   readonly gone: ReadonlySet<string>
   /** The links that have a carrier but are cut off, by node. */
   readonly cutOff: ReadonlyMap<string, readonly string[]>
+  /** The nodes that miss each other on a LAN, if nothing shows on which side the clients are. */
+  readonly undecided: readonly string[]
   /** The testimonies by node. A node without power is left out, although its stream stays open and silent. */
   readonly heard: ReadonlyMap<string, Testimony>
 }
 
-export function findAbsences(nodes: Iterable<string>, testimonies: readonly Testimony[]): Absences {
+/** `wasCutOff` is `cutOff` of the previous result, which only a command that keeps running has. */
+export function findAbsences(
+  nodes: Iterable<string>,
+  testimonies: readonly Testimony[],
+  wasCutOff: Absences['cutOff'] = new Map(),
+): Absences {
   const witnesses = testimonies.map(({ speaker }) => toWitness(speaker))
   const cutOff = new Map(
     witnesses
-      .map((witness) => [witness.node, findCutOffLinks(witness, witnesses)] as const)
+      .map((witness) => [witness.node, findCutOffLinks(witness, witnesses, wasCutOff)] as const)
       .filter(([, links]) => links.length > 0),
   )
   const voters = witnesses.filter(({ node, links }) => !isUnplugged(links) && !cutOff.has(node))
@@ -44,7 +52,9 @@ export function findAbsences(nodes: Iterable<string>, testimonies: readonly Test
     const cutLinks = cutOff.get(node)
     return cutLinks === undefined || links.some((link) => !cutLinks.includes(link.name) && mayLeadToLan(link))
   }
-  return { missed, gone: new Set(missed.keys().filter((node) => !isConnected(node))), cutOff, heard }
+  const gone = new Set(missed.keys().filter((node) => !isConnected(node)))
+  const present = witnesses.filter(({ node }) => heard.has(node) && !gone.has(node))
+  return { missed, gone, cutOff, undecided: findUndecided(present, { cutOff, heard }), heard }
 }
 
 interface Witness extends Pick<SpeakerSummary, 'node' | 'links'> {
@@ -59,16 +69,44 @@ function toWitness({ node, links, members, lost }: SpeakerSummary): Witness {
   return { node, links, lostAt, misses: (other) => lostAt.has(other) || known?.has(other) === false }
 }
 
-function findCutOffLinks(suspect: Witness, witnesses: readonly Witness[]): readonly string[] {
-  const missesOn = (witness: Witness, link: LinkState, { node }: Witness): boolean =>
-    witness.misses(node) || link.misses?.includes(node) === true
+const missesOn = (witness: Witness, link: LinkState, { node }: Witness): boolean =>
+  witness.misses(node) || link.misses?.includes(node) === true
+
+/** Lists the links of `other` that are on the LAN of `link`, if the two nodes miss each other there. */
+function listSplitLinks(witness: Witness, link: LinkState, other: Witness): readonly LinkState[] {
+  if (other === witness || !missesOn(witness, link, other)) return []
+  return other.links.filter((theirs) => theirs.carrier === true && mayShareLan(link, theirs) && missesOn(other, theirs, witness))
+}
+
+function findCutOffLinks(suspect: Witness, witnesses: readonly Witness[], wasCutOff: Absences['cutOff']): readonly string[] {
+  const wasCut = ({ node }: Witness, { name }: LinkState): boolean => wasCutOff.get(node)?.includes(name) === true
   const accuses = (other: Witness, link: LinkState): boolean =>
-    missesOn(suspect, link, other) &&
-    other.links.some((theirs) => theirs.reachesClients === true && mayShareLan(link, theirs) && missesOn(other, theirs, suspect))
+    listSplitLinks(suspect, link, other).some(
+      (theirs) => theirs.reachesClients === true || (wasCut(suspect, link) && !wasCut(other, theirs)),
+    )
   return suspect.links
     .filter(({ carrier, reachesClients }) => carrier === true && reachesClients === false)
-    .filter((link) => witnesses.some((other) => other !== suspect && accuses(other, link)))
+    .filter((link) => witnesses.some((other) => accuses(other, link)))
     .map(({ name }) => name)
+}
+
+/** A split counts only on a link on which a node answers for an IP of that LAN. Elsewhere it does not matter where the clients are. */
+function findUndecided(present: readonly Witness[], { cutOff, heard }: Pick<Absences, 'cutOff' | 'heard'>): readonly string[] {
+  const mayServe = ({ node }: Witness, { name, carrier }: LinkState): boolean =>
+    carrier === true && !cutOff.get(node)?.includes(name)
+  const answersOn = ({ node }: Witness, { name }: LinkState): boolean =>
+    (heard.get(node)?.addresses.values() ?? Iterator.from([])).some(
+      ({ owner, interfaces, subnetInterfaces }) =>
+        owner === node && interfaces.includes(name) && (subnetInterfaces?.includes(name) ?? true),
+    )
+  const pairs = present.flatMap((witness) =>
+    witness.links.flatMap((link) => {
+      if (!mayServe(witness, link)) return []
+      const others = present.filter((other) => listSplitLinks(witness, link, other).some((theirs) => mayServe(other, theirs)))
+      return others.length > 0 && answersOn(witness, link) ? [witness, ...others] : []
+    }),
+  )
+  return [...new Set(pairs.map(({ node }) => node))].sort()
 }
 
 const mayShareLan = ({ subnets: ours }: LinkState, { subnets: theirs }: LinkState): boolean =>

@@ -76,3 +76,20 @@ export function listDisagreements(answering: Answering): readonly Disagreement[]
     return rivals.length === 0 ? [] : { address, nodes: rivals.flatMap(({ owner }) => owner ?? []) }
   })
 }
+
+/**
+ * Lists the nodes on both sides of a split whose clients' side is not known. A speaker that has started during the split has never heard
+ * the other side, and so misses nobody. The split then shows only in that both answer for an IP in its subnet, and one misses the other.
+ */
+export function listUndecided(answering: Answering, { undecided, heard }: Absences): readonly string[] {
+  const missesInSubnet = ({ owner, subnetInterfaces = [] }: AddressState, other: AddressState): boolean =>
+    (heard.get(owner ?? '')?.speaker.links ?? []).some(
+      ({ name, misses = [] }) => subnetInterfaces.includes(name) && misses.includes(other.owner ?? ''),
+    )
+  const areApart = (a: AddressState, b: AddressState): boolean =>
+    a.inSubnet === true && b.inSubnet === true && (missesInSubnet(a, b) || missesInSubnet(b, a))
+  const rivals = [...answering.values()].flatMap((reports) =>
+    reports.filter((report) => reports.some((other) => other !== report && areApart(report, other))),
+  )
+  return [...new Set([...undecided, ...rivals.flatMap(({ owner }) => owner ?? [])])].sort()
+}

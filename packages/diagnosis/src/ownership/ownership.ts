@@ -18,8 +18,9 @@ import {
   type SpeakerState,
 } from '@clarion/core'
 import type { ClusterConnection } from '../cluster/connection.ts'
+import { nameSome } from '../cluster/speaker-answers.ts'
 import { type Absences, findAbsences, isReplaced } from './absences.ts'
-import { type Disagreement, findAnswering, isOutOfReach, listDisagreements } from './answering.ts'
+import { type Disagreement, findAnswering, isOutOfReach, listDisagreements, listUndecided } from './answering.ts'
 import { listOwners, type OwnerReport } from './owners.ts'
 import { type Testimony, testimonyOf } from './testimony.ts'
 
@@ -27,6 +28,8 @@ export interface Ownership {
   /** The rows of `clarion owners`. ServiceL2Status objects speak for the nodes whose speakers cannot be asked. */
   readonly owners: readonly OwnerReport[]
   readonly disagreements: readonly Disagreement[]
+  /** The nodes on both sides of a split LAN, while it is not known which side the clients reach. `owners` then has those of both sides. */
+  readonly undecided?: readonly string[] | undefined
   /** The nodes that have a speaker, by name. */
   readonly nodes: readonly NodeReport[]
   /** The nodes that were lost again and again. */
@@ -65,12 +68,12 @@ export const ownershipOfStates = (connection: ClusterConnection, states: readonl
 export function deriveOwnership(
   connection: ClusterConnection,
   testimonies: readonly Testimony[],
-  { areOld = false } = {},
+  { areOld = false, wasCutOff }: { readonly areOld?: boolean; readonly wasCutOff?: Absences['cutOff'] | undefined } = {},
 ): { readonly ownership: Ownership; readonly absences: Absences } {
   const { facts } = connection
   const names = listNodes(connection, testimonies)
   const statusWriters = [...facts.announced.values()].flat().map(({ node }) => node)
-  const absences = findAbsences(new Set([...names, ...statusWriters]), testimonies)
+  const absences = findAbsences(new Set([...names, ...statusWriters]), testimonies, wasCutOff)
   const { missed, gone, cutOff, heard } = absences
   const answering = findAnswering(absences)
 
@@ -105,7 +108,10 @@ export function deriveOwnership(
   const unsteady = findUnsteadyNodes(testimonies.map(({ speaker }) => speaker.losses ?? []))
   const isLive = testimonies.length > 0 && !areOld
   const silentSince = areOld ? new Date(Math.max(...testimonies.map(({ heardAt }) => heardAt))).toISOString() : null
-  return { ownership: { owners, disagreements: listDisagreements(answering), nodes, unsteady, isLive, silentSince }, absences }
+  const disagreements = listDisagreements(answering)
+  const apart = listUndecided(answering, absences)
+  const undecided = apart.length > 0 ? apart : undefined
+  return { ownership: { owners, disagreements, undecided, nodes, unsteady, isLive, silentSince }, absences }
 }
 
 /**
@@ -118,6 +124,14 @@ function listNodes({ facts }: ClusterConnection, testimonies: readonly Testimony
     withPods.length > 0 ? speaker.node : [speaker.node, ...(speaker.members ?? []), ...speaker.lost.map(({ node }) => node)],
   )
   return [...new Set([...withPods, ...known])].filter((name) => facts.nodes.size === 0 || facts.nodes.has(name)).sort()
+}
+
+/** Returns the note by which every view admits that some of its owners may reach no client, or nothing if there is no such doubt. */
+export function describeUndecided({ undecided }: Pick<Ownership, 'undecided'>): readonly string[] {
+  if (undecided === undefined) return []
+  return [
+    `it is not known which nodes the clients reach: the LAN is split between ${nameSome(undecided)}, and the owners of both sides are shown`,
+  ]
 }
 
 /** Lists the lost nodes whose own speaker does not answer us either. */

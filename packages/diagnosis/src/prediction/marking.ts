@@ -37,6 +37,9 @@ export function findMarkingObstacle(site: Site, service: ServiceView, dead: stri
   const reporters = [...speakers].filter(
     ([node, speaker]) => node !== dead && sendsHeartbeats(speaker) && readSwitch(speaker, 'report-lost-nodes'),
   )
+  // Without the installation's pods, `speakers` is empty however many run.
+  if (connection.installation === undefined) return { why: 'marking pods NotReady does not work in folder mode' }
+  if (!connection.installation.isKnown) return { why: 'it is not known whether pods are marked NotReady' }
   if (speakers.size < MIN_SPEAKERS) return { why: 'marking pods NotReady needs three speakers' }
   if (!speakers.has(dead))
     return { why: 'marking pods NotReady needs a speaker on that node', remedy: `run a speaker on ${dead}` }

@@ -3,7 +3,7 @@ import { describeHealth, isBootWait, type NodeHealth, type SpeakerState } from '
 import { type ClusterConnection, whyUnread } from '../cluster/connection.ts'
 import { nameSome, readStates, silenceNotes } from '../cluster/speaker-answers.ts'
 import type { OwnerReport } from '../ownership/owners.ts'
-import { type NodeReport, ownershipOfStates } from '../ownership/ownership.ts'
+import { describeUndecided, type NodeReport, ownershipOfStates } from '../ownership/ownership.ts'
 
 export interface OwnerReports {
   readonly cluster: string
@@ -22,6 +22,7 @@ export async function ownerReports(connection: ClusterConnection, at: string): P
     ...ownership.nodes.flatMap(({ name, lost }) => (lost === null ? [] : `${name} is lost`)),
     ...listHealthNotes(ownership.nodes.flatMap(({ name, health }) => (health ? [[name, health] as const] : []))),
     ...ownership.nodes.flatMap(describeTroubles),
+    ...describeUndecided(ownership),
     ...states.flatMap(describeTruncation),
     ...silenceNotes(silent),
   ]

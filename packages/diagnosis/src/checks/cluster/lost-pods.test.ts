@@ -44,6 +44,7 @@ const LOCAL = ', externalTrafficPolicy: Local'
 
 test.each([
   ['', ['n1', 'n2'], /^n2 is lost, and .* 50% fail for about 50 s/],
+  ['', ['n1', 'n2'], /does not work in folder mode/],
   ['', ['n2'], /^n2 is lost, .* until a pod is replaced/],
   ['', ['n1'], /^$/],
   [LOCAL, ['n1', 'n2'], /^$/],
