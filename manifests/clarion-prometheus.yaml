@@ -3055,7 +3055,7 @@ spec:
             description: 'It has read no valid configuration since it started, so it assigns or announces no addresses.'
             runbook_url: docs/monitoring.md#metallbconfignotloaded
         - alert: MetalLBAddressPoolExhausted
-          expr: max by (namespace, pool, family, job) (sum without (state) (clarion_pool_addresses{state="used", pool!~""}) / sum without (state) (clarion_pool_addresses{state=~"used|cool-down|free"})) >= 1
+          expr: max by (namespace, pool, family, job) (clarion_pool_use_ratio{pool!~""}) >= 1
           for: 1m
           labels: {severity: critical}
           annotations:
@@ -3064,25 +3064,25 @@ spec:
             runbook_url: docs/monitoring.md#metallbaddresspoolexhausted
         # Each of these ends where the next begins, so that a pool has one alert for each family.
         - alert: MetalLBAddressPoolUsage75Percent
-          expr: max by (namespace, pool, family, job) (sum without (state) (clarion_pool_addresses{state="used", pool!~""}) / sum without (state) (clarion_pool_addresses{state=~"used|cool-down|free"})) * 100 > 75 <= 85
+          expr: max by (namespace, pool, family, job) (clarion_pool_use_ratio{pool!~""}) * 100 > 75 <= 85
           labels: {severity: warning}
           annotations:
             summary: 'pool {{ $labels.pool }} is more than 75 % full in {{ $labels.family }}'
-            description: '{{ $value | printf "%.0f" }} % of the {{ $labels.family }} addresses of pool {{ $labels.pool }} are in use.'
+            description: '{{ $value | printf "%.0f" }} % of the {{ $labels.family }} addresses of pool {{ $labels.pool }} are in use or in a strict cool-down.'
             runbook_url: docs/monitoring.md#metallbaddresspoolusage
         - alert: MetalLBAddressPoolUsage85Percent
-          expr: max by (namespace, pool, family, job) (sum without (state) (clarion_pool_addresses{state="used", pool!~""}) / sum without (state) (clarion_pool_addresses{state=~"used|cool-down|free"})) * 100 > 85 <= 95
+          expr: max by (namespace, pool, family, job) (clarion_pool_use_ratio{pool!~""}) * 100 > 85 <= 95
           labels: {severity: warning}
           annotations:
             summary: 'pool {{ $labels.pool }} is more than 85 % full in {{ $labels.family }}'
-            description: '{{ $value | printf "%.0f" }} % of the {{ $labels.family }} addresses of pool {{ $labels.pool }} are in use.'
+            description: '{{ $value | printf "%.0f" }} % of the {{ $labels.family }} addresses of pool {{ $labels.pool }} are in use or in a strict cool-down.'
             runbook_url: docs/monitoring.md#metallbaddresspoolusage
         - alert: MetalLBAddressPoolUsage95Percent
-          expr: max by (namespace, pool, family, job) (sum without (state) (clarion_pool_addresses{state="used", pool!~""}) / sum without (state) (clarion_pool_addresses{state=~"used|cool-down|free"})) * 100 > 95 unless max by (namespace, pool, family, job) (sum without (state) (clarion_pool_addresses{state="used", pool!~""}) / sum without (state) (clarion_pool_addresses{state=~"used|cool-down|free"})) >= 1
+          expr: max by (namespace, pool, family, job) (clarion_pool_use_ratio{pool!~""}) * 100 > 95 unless max by (namespace, pool, family, job) (clarion_pool_use_ratio{pool!~""}) >= 1
           labels: {severity: critical}
           annotations:
             summary: 'pool {{ $labels.pool }} is more than 95 % full in {{ $labels.family }}'
-            description: '{{ $value | printf "%.0f" }} % of the {{ $labels.family }} addresses of pool {{ $labels.pool }} are in use.'
+            description: '{{ $value | printf "%.0f" }} % of the {{ $labels.family }} addresses of pool {{ $labels.pool }} are in use or in a strict cool-down.'
             runbook_url: docs/monitoring.md#metallbaddresspoolusage
         - alert: ClarionLimitAlmostReached
           expr: max by (namespace, job, kind, name, service_namespace, family) (clarion_limit_use_ratio) * 100 > 85

@@ -23,14 +23,9 @@ const POD = 'namespace="metallb-system",job="clarion",pod="speaker-1"'
 const at = (labels = '') => `{${POD}${labels === '' ? '' : `,${labels}`}}`
 const pod = { namespace: 'metallb-system', job: 'clarion', pod: 'speaker-1' }
 const all = { namespace: 'metallb-system', job: 'clarion' }
-const inPool = (family: string, state: string) => `clarion_pool_addresses${at(`pool="lan",family="${family}",state="${state}"`)}`
-const IN_USE = inPool('ipv4', 'used')
-/** The pool's IPv6 range and its excluded addresses must not hide that its IPv4 addresses run out. */
-const POOL = [
-  [inPool('ipv4', 'excluded'), 50],
-  [inPool('ipv6', 'used'), 3],
-  [inPool('ipv6', 'free'), 253],
-] as const
+const useOf = (family: string) => `clarion_pool_use_ratio${at(`pool="lan",family="${family}"`)}`
+/** The pool's IPv6 range must not hide that its IPv4 addresses run out. */
+const POOL = [[useOf('ipv6'), 0.01]] as const
 /** The series that names the speaker's node, and the labels of an alert that has it. */
 const ON_NODE = [`clarion_build_info${at('version="1.2.3",node="n1"')}`, 1] as const
 const node = { ...pod, node: 'n1' }
@@ -59,10 +54,10 @@ export const CASES: readonly AlertCase[] = [
   },
   {
     alert: 'MetalLBAddressPoolExhausted',
-    beside: [...POOL, [IN_USE, 100]],
-    series: inPool('ipv4', 'cool-down'),
-    while: 0,
-    after: 1,
+    beside: POOL,
+    series: useOf('ipv4'),
+    while: 1,
+    after: 0.99,
     labels: lan,
     severity: 'critical',
     summary: 'pool lan has no free ipv4 address',
@@ -70,10 +65,10 @@ export const CASES: readonly AlertCase[] = [
   ...[75, 85, 95].map(
     (percent): AlertCase => ({
       alert: `MetalLBAddressPoolUsage${percent}Percent`,
-      beside: [...POOL, [IN_USE, percent]],
-      series: inPool('ipv4', 'free'),
-      while: 99 - percent,
-      after: 101 - percent,
+      beside: POOL,
+      series: useOf('ipv4'),
+      while: (percent + 1) / 100,
+      after: (percent - 1) / 100,
       shown: percent + 1,
       labels: lan,
       severity: percent === 95 ? 'critical' : 'warning',

@@ -28,7 +28,7 @@
 {{- end }}
 {{- if .Values.prometheus.prometheusRule.addressPoolExhausted.enabled }}
 - alert: MetalLBAddressPoolExhausted
-  expr: max by (namespace, pool, family, job) (sum without (state) (clarion_pool_addresses{state="used", pool!~{{ .Values.prometheus.prometheusRule.addressPoolExhausted.excludePools | quote }}}) / sum without (state) (clarion_pool_addresses{state=~"used|cool-down|free"})) >= 1
+  expr: max by (namespace, pool, family, job) (clarion_pool_use_ratio{pool!~{{ .Values.prometheus.prometheusRule.addressPoolExhausted.excludePools | quote }}}) >= 1
   for: 1m
   {{- with .Values.prometheus.prometheusRule.addressPoolExhausted.labels }}
   labels:
@@ -291,14 +291,14 @@
 {{- if gt (float64 .percent) $percent }}{{ $next = minf $next .percent }}{{ end }}
 {{- end }}
 - alert: MetalLBAddressPoolUsage{{ .percent }}Percent
-  expr: max by (namespace, pool, family, job) (sum without (state) (clarion_pool_addresses{state="used", pool!~{{ $.Values.prometheus.prometheusRule.addressPoolUsage.excludePools | quote }}}) / sum without (state) (clarion_pool_addresses{state=~"used|cool-down|free"})) * 100 > {{ .percent }}{{ if lt $next 100.0 }} <= {{ $next }}{{ else if $.Values.prometheus.prometheusRule.addressPoolExhausted.enabled }} unless max by (namespace, pool, family, job) (sum without (state) (clarion_pool_addresses{state="used", pool!~{{ $.Values.prometheus.prometheusRule.addressPoolExhausted.excludePools | quote }}}) / sum without (state) (clarion_pool_addresses{state=~"used|cool-down|free"})) >= 1{{ end }}
+  expr: max by (namespace, pool, family, job) (clarion_pool_use_ratio{pool!~{{ $.Values.prometheus.prometheusRule.addressPoolUsage.excludePools | quote }}}) * 100 > {{ .percent }}{{ if lt $next 100.0 }} <= {{ $next }}{{ else if $.Values.prometheus.prometheusRule.addressPoolExhausted.enabled }} unless max by (namespace, pool, family, job) (clarion_pool_use_ratio{pool!~{{ $.Values.prometheus.prometheusRule.addressPoolExhausted.excludePools | quote }}}) >= 1{{ end }}
   {{- with .labels }}
   labels:
     {{- toYaml . | nindent 4 }}
   {{- end }}
   annotations:
     summary: pool {{ "{{" }} $labels.pool }} is more than {{ .percent }} % full in {{ "{{" }} $labels.family }}
-    description: '{{ "{{" }} $value | printf "%.0f" }} % of the {{ "{{" }} $labels.family }} addresses of pool {{ "{{" }} $labels.pool }} are in use.'
+    description: '{{ "{{" }} $value | printf "%.0f" }} % of the {{ "{{" }} $labels.family }} addresses of pool {{ "{{" }} $labels.pool }} are in use or in a strict cool-down.'
     runbook_url: {{ $.Values.prometheus.prometheusRule.runbooks }}docs/monitoring.md#metallbaddresspoolusage
 {{- end }}
 {{- end }}

@@ -164,12 +164,10 @@ async function renderRules(ofRule: object): Promise<readonly unknown[]> {
 /** A pool with 100 addresses in each family, of which `used` are used. */
 function poolTest(used: number, alert: string) {
   const families = ['ipv4', 'ipv6']
-  const input_series = families.flatMap((family) =>
-    Object.entries({ used, free: 100 - used }).map(([state, count]) => ({
-      series: `clarion_pool_addresses{pool="lan",family="${family}",state="${state}"}`,
-      values: `${count}x10`,
-    })),
-  )
+  const input_series = families.map((family) => ({
+    series: `clarion_pool_use_ratio{pool="lan",family="${family}"}`,
+    values: `${used / 100}x10`,
+  }))
   const exp_samples = families.map((family) => ({ labels: `{alertname="${alert}",family="${family}"}`, value: 1 }))
   const expr = 'count by (alertname, family) (ALERTS{pool="lan"})'
   return { interval: '1m', input_series, promql_expr_test: [{ expr, eval_time: '5m', exp_samples }] }

@@ -3,12 +3,13 @@
  * state.
  */
 import {
-  type AddressIndex,
   type AddressUse,
   addressesOfStretch,
   isForNamespace,
   type PlannedAddress,
+  type PoolPlan,
   spanOf,
+  spansWithin,
   whyNotForNamespace,
 } from '@clarion/core'
 import {
@@ -22,6 +23,7 @@ import {
   shortCount,
   surveyPools,
   toAddressRow,
+  toCount,
 } from '@clarion/diagnosis'
 import { BITS } from '@clarion/inet'
 import { CommandRefused } from '@clarion/program'
@@ -62,8 +64,10 @@ export function listAddresses(connection: ClusterConnection, filter: AddressFilt
       (serviceNamespace === undefined || isUsableByNamespace(entry, serviceNamespace, labels ?? new Map())),
   )
   const { held, notes } = survey
-  if (free === undefined) return { entries: stretches, held, notes }
-  const entries = [...splitIntoAddresses(listOffered(stretches, survey.index, filter)).take(free)]
+  const isWhole = state === undefined && serviceNamespace === undefined
+  if (free === undefined)
+    return { entries: stretches, held, notes: isWhole ? [...survey.plan.pools.flatMap(noteAvailable), ...notes] : notes }
+  const entries = [...splitIntoAddresses(listOffered(stretches, survey, filter, labels ?? new Map())).take(free)]
   return {
     entries,
     held,
@@ -71,14 +75,25 @@ export function listAddresses(connection: ClusterConnection, filter: AddressFilt
   }
 }
 
+/** Says how many addresses new Services can get, if the rows of the state `free` would suggest another number. */
+function noteAvailable({ view, counts, available }: PoolPlan): readonly string[] {
+  return [...counts].flatMap(([family, { free }]) => {
+    const { count, inCooldown } = available[family]
+    if (shortCount(toCount(count)) === shortCount(toCount(free))) return []
+    const cooling = inCooldown.length > 0 ? `, ${inCooldown.length} of them in cool-down` : ''
+    return `Free for new Services in pool ${view.name}: ${toCount(count)} ${family} address${count === 1n ? '' : 'es'}${cooling}.`
+  })
+}
+
 /**
- * Returns the stretches from which a new Service would get its address, in the order of the pools. If reservations are bound to
+ * Returns the stretches from which a new Service would get its address, in the allocator's order. If reservations are bound to
  * the Service's namespace, only their addresses count.
  */
-function listOffered(
+export function listOffered(
   stretches: readonly PlannedAddress[],
-  index: AddressIndex,
-  { pools, serviceNamespace }: AddressFilter,
+  { index, plan }: Pick<PoolSurvey, 'index' | 'plan'>,
+  { pools, serviceNamespace, state }: AddressFilter,
+  labels: ReadonlyMap<string, string>,
 ): readonly PlannedAddress[] {
   const ownReservations = index.constraints.reserved
     .boundTo(serviceNamespace ?? '')
@@ -91,9 +106,38 @@ function listOffered(
   const { pinned = [], open = [] } = index.pools ?? {}
   const poolOrder =
     pools.length > 0 ? pools : [...(serviceNamespace === undefined ? [] : pinned), ...open].map(({ name }) => name)
-  return [...new Set(poolOrder)].flatMap((name) =>
-    stretches.filter(({ pool, stretch }) => pool?.name === name && stretch.state === 'free'),
-  )
+  const admits = ({ view }: PoolPlan): boolean =>
+    serviceNamespace === undefined || whyNotForNamespace(view, serviceNamespace, labels) === undefined
+  const offers = [...new Set(poolOrder)]
+    .flatMap((name) => plan.pools.filter((pool) => pool.view.name === name && admits(pool)))
+    .map(listAvailable)
+  // All pools are tried before any gives an address that another machine may have.
+  return (['ordinary', 'probablyTaken', 'declined'] as const)
+    .flatMap((kind) => offers.flatMap((offer) => offer[kind]))
+    .filter(({ stretch }) => state === undefined || stretch.state === state)
+}
+
+/** Lists the available addresses of a pool. Among those in cooldown, the one that was released first comes first. */
+function listAvailable({ view: pool, ranges, available }: PoolPlan) {
+  const stretches = ranges.flatMap((range) => range.stretches)
+  const listUnused = (state: AddressUse): readonly PlannedAddress[] =>
+    stretches
+      .filter((stretch) => stretch.state === state)
+      .flatMap((stretch) =>
+        spansWithin(available[stretch.family].open, stretch).map((span) => ({ pool, stretch: { ...stretch, ...span } })),
+      )
+  const byAddress = new Map(stretches.flatMap((stretch) => (stretch.holding ? [[stretch.holding.ip, stretch]] : [])))
+  const cooling = [...available.ipv4.inCooldown, ...available.ipv6.inCooldown].sort((a, b) => a.cooldown.since - b.cooldown.since)
+  const listCooling = (areDeclined: boolean): readonly PlannedAddress[] =>
+    cooling
+      .filter(({ cooldown }) => (cooldown.declinedTo !== undefined) === areDeclined)
+      .flatMap(({ claim }) => byAddress.get(claim.address) ?? [])
+      .map((stretch) => ({ pool, stretch }))
+  return {
+    ordinary: [...listUnused('free'), ...listCooling(false)],
+    probablyTaken: listUnused('cluster'),
+    declined: listCooling(true),
+  }
 }
 
 /** Flattens the address plan. The addresses that Services use outside every pool come first. */

@@ -26,10 +26,10 @@ const SERVICES =
 describe('pools', () => {
   test('are counted and drawn', async () => {
     expect(renderPools(await reports(POOLS + SERVICES), false, 'metallb-system', PLAIN)).toBe(`\
-POOL   FAMILY   SIZE     USED   RELEASING   RESTING   RESERVED   FREE     FULL              AUTO   FOR
-lan    ipv4     4        2      0           0         0          2        #####..... 50%    yes    all
-six    ipv6     >10^12   0      0           0         0          >10^12   .......... 0%     no     all
-tiny   ipv4     1        1      0           0         0          0        ########## 100%   yes    all
+POOL   FAMILY   SIZE     USED   RELEASING   COOL-DOWN   RESERVED   FREE     FULL              AUTO   FOR
+lan    ipv4     4        2      0           0           0          2        #####..... 50%    yes    all
+six    ipv6     >10^12   0      0           0           0          >10^12   .......... 0%     no     all
+tiny   ipv4     1        1      0           0           0          0        ########## 100%   yes    all
 `)
   })
 
@@ -38,8 +38,8 @@ tiny   ipv4     1        1      0           0         0          0        ######
     const printers = reservationYaml('printers', 'mode: Exclude, addresses: [192.0.2.131-192.0.2.140]')
     const found = await reports(gold + poolYaml('tiny', '198.51.100.1/32') + printers + SERVICES, 'gold')
     expect(renderPools(found, true, 'metallb-system', PLAIN)).toBe(`\
-POOL   FAMILY   SIZE   USED   RELEASING   RESTING   RESERVED   FREE   FULL              AUTO   FOR             ADDRESSES
-gold   ipv4     4      2      0           0         2          0      #####===== 100%   yes    shop, finance   192.0.2.129-192.0.2.132
+POOL   FAMILY   SIZE   USED   RELEASING   COOL-DOWN   RESERVED   FREE   FULL              AUTO   FOR             ADDRESSES
+gold   ipv4     4      2      0           0           2          0      #####===== 100%   yes    shop, finance   192.0.2.129-192.0.2.132
 
 ADDRESS                   COUNT   POOL   STATE      SERVICE     NOTE
 192.0.2.129               1       gold   used       shop/shop

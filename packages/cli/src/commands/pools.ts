@@ -56,7 +56,7 @@ export interface FamilyReport {
   readonly resting: Count
   /** Addresses that are reserved or excluded, and not in use. */
   readonly reserved: Count
-  /** Addresses that are neither `used` nor `reserved`. Those in cooldown count as free, unless the cooldown is strict. */
+  /** The number of new Services that get an address. Those in cooldown count too, unless the cooldown is strict. */
   readonly free: Count
 }
 
@@ -73,11 +73,11 @@ export function poolReports({ plan, held, notes }: PoolSurvey): PoolReports {
   return { pools: plan.pools.map(reportPool), plan: listStretches({ plan }).map(toAddressRow), held, notes }
 }
 
-/** A pool's size and free count are capped at the largest int64, as in its status. */
+/** A pool's size is capped at the largest int64, as in its status. */
 const MAX_COUNT = 2n ** 63n - 1n
 const capCount = (n: bigint): bigint => (n < MAX_COUNT ? n : MAX_COUNT)
 
-function reportPool({ view: pool, ranges, counts }: PoolPlan): PoolReport {
+function reportPool({ view: pool, ranges, counts, available }: PoolPlan): PoolReport {
   // A stretch is a run of consecutive addresses in the same state.
   const stretches = ranges.flatMap((range) => range.stretches)
   return {
@@ -90,7 +90,6 @@ function reportPool({ view: pool, ranges, counts }: PoolPlan): PoolReport {
     families: Array.from(counts, ([family, count]) => {
       const size = Object.values(count).reduce((sum, n) => sum + n)
       const reserved = count.reserved + count.excluded
-      const taken = count.used + (pool.cooldown?.strict ? count['cool-down'] : 0n)
       return {
         family,
         size: toCount(capCount(size)),
@@ -98,7 +97,7 @@ function reportPool({ view: pool, ranges, counts }: PoolPlan): PoolReport {
         releasing: stretches.filter((stretch) => stretch.family === family && isReleasing(stretch)).length,
         resting: toCount(count['cool-down']),
         reserved: toCount(reserved),
-        free: toCount(capCount(size - reserved) - taken),
+        free: toCount(available[family].count),
       }
     }),
     holders: stretches.flatMap(reportHolder).sort((a, b) => compareIps(a.address, b.address)),
@@ -129,7 +128,7 @@ export function renderPools({ pools, plan, held, notes }: PoolReports, wide: boo
   ].join('')
 }
 
-const HEAD = ['POOL', 'FAMILY', 'SIZE', 'USED', 'RELEASING', 'RESTING', 'RESERVED', 'FREE', 'FULL', 'AUTO', 'FOR']
+const HEAD = ['POOL', 'FAMILY', 'SIZE', 'USED', 'RELEASING', 'COOL-DOWN', 'RESERVED', 'FREE', 'FULL', 'AUTO', 'FOR']
 
 function tabulatePools(reports: readonly PoolReport[], wide: boolean, paint: Paint): string {
   const rows = reports.flatMap(({ pool, families, autoAssign, for: teams, ranges }) =>

@@ -19,8 +19,8 @@ export function createPoolStatus(clock: Clock, leads: () => boolean, perform: (e
   const write = (index: AddressIndex) => {
     cancel = undefined
     if (!leads()) return // Only the leader writes, and the lead may have been lost during the wait.
-    for (const pool of index.pools?.all() ?? []) {
-      const counters = poolCounters(pool)
+    for (const [pool, available] of index.findAvailable()) {
+      const counters = poolCounters(pool, available)
       const before = written.get(pool)
       if (before !== undefined && areEqual(before, counters)) continue
       written.set(pool, counters)

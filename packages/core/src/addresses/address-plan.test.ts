@@ -65,7 +65,7 @@ test('the allocator agrees: a Service gets each free address before any other, a
       }
 
       const counts = plan.pools[0]?.counts.get('ipv4') ?? { used: 0n, free: 0n, cluster: 0n, 'cool-down': 0n }
-      expect(Array.from(index.pools?.all() ?? [], poolCounters)).toMatchObject([
+      expect(Array.from(index.findAvailable(), (entry) => poolCounters(...entry))).toMatchObject([
         { assignedIPv4: counts.used, availableIPv4: counts.free + counts.cluster + (strict ? 0n : counts['cool-down']) },
       ])
 

@@ -12,6 +12,7 @@ import type { PoolView, ServiceKey } from '../facts.ts'
 import type { Reservation, Reserved } from '../reserve/reservations.ts'
 import { compareSpans, countAddresses, parseSpan, type Span, spanOf, spanOfCidr, spansWithin, subtractSpans } from '../span.ts'
 import type { AddressIndex, Holding } from './address-index.ts'
+import type { Available } from './available.ts'
 
 /** The state `cluster` means that nodes, pods, cluster IPs or spec.externalIPs use the address, so it is assigned last. */
 export const ADDRESS_STATES = ['used', 'reserved', 'excluded', 'cool-down', 'cluster', 'free'] as const
@@ -43,6 +44,8 @@ export interface PoolPlan {
   readonly ranges: readonly PlannedRange[]
   /** The number of addresses in each state, for each family that the pool has. */
   readonly counts: ReadonlyMap<Family, Readonly<Record<AddressUse, bigint>>>
+  /** What new Services can still get. That is more than the state `free`, so no view may take that count for it. */
+  readonly available: Readonly<Record<Family, Available>>
 }
 
 export interface AddressPlan {
@@ -63,7 +66,10 @@ export function planAddresses(index: AddressIndex): AddressPlan {
   const heldIn = (pool: string | undefined) =>
     (held.get(pool) ?? []).map((holding) => stretchOfHolding(holding, reserved)).sort(compareSpans)
   return {
-    pools: Array.from(index.pools?.all() ?? [], ({ view }) => planPool(view, heldIn(view.name), reserved)),
+    pools: Array.from(index.findAvailable(), ([{ view }, available]) => ({
+      ...planPool(view, heldIn(view.name), reserved),
+      available,
+    })),
     outside: heldIn(undefined).filter(({ state }) => state === 'used'),
   }
 }
@@ -81,7 +87,7 @@ function stretchOfHolding(holding: Holding, reserved: Reserved): Stretch {
  * Divides a pool's ranges into stretches. `held` must be sorted. If several states fit an address, `held` wins, then a reservation, then
  * the cluster's use.
  */
-function planPool(view: PoolView, held: readonly Stretch[], reserved: Reserved): PoolPlan {
+function planPool(view: PoolView, held: readonly Stretch[], reserved: Reserved): Omit<PoolPlan, 'available'> {
   const ofCluster = (view.usedByCluster ?? []).map(spanOfCidr)
   const describe = (span: Span, state: AddressUse, reservation?: Reservation): readonly Stretch[] => {
     const size = countAddresses(span, view)
@@ -148,9 +154,9 @@ function countStates(ranges: readonly PlannedRange[]): PoolPlan['counts'] {
 }
 
 /**
- * Returns the counts from which alerts tell how full a pool is. If the cluster uses all its addresses of a family, as in a pool of the
- * nodes' own IPs, those that a Service can get without a request count as free. Such a pool would otherwise look full from its first
- * Service on.
+ * Returns the counts of the metric by state, on which users may have built alerts. If the cluster uses all its addresses of a family, as
+ * in a pool of the nodes' own IPs, those that a Service can get without a request count as free. Such a pool would otherwise look full
+ * from its first Service on.
  */
 export function countForAlerts({ view, ranges, counts }: PoolPlan): PoolPlan['counts'] {
   const ordinary = subtractSpans(ranges, (view.usedByCluster ?? []).map(spanOfCidr))

@@ -202,7 +202,9 @@ describe('a reserved address', () => {
   })
   test.each([REST, STRICT])('is not available to others during its cooldown (%j)', (cooldown) => {
     const { index } = inTeamRange(cooldown).gone('a').controller
-    expect([...(index.pools?.all() ?? [])].map(poolCounters)).toMatchObject([{ assignedIPv4: 2n, availableIPv4: 4n }])
+    expect(Array.from(index.findAvailable(), (entry) => poolCounters(...entry))).toMatchObject([
+      { assignedIPv4: 2n, availableIPv4: 4n },
+    ])
     expect(planAddresses(index).pools[0]?.counts.get('ipv4')).toMatchObject({ reserved: 2n, 'cool-down': 0n })
   })
   test('reserved during its cooldown, is free for the reservation, and its former Service does not get it without a request', () => {

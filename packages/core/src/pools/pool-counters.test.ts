@@ -1,22 +1,29 @@
 import { describe, expect, test } from '@jest/globals'
-import { ip } from '../../../inet/src/testing/addresses.ts'
-import { pool } from '../allocate/testing/views.ts'
-import { Reserved, readReservations } from '../reserve/reservations.ts'
+import { rebuildAddressIndex } from '../addresses/rebuild-index.ts'
+import { pool, service } from '../allocate/testing/views.ts'
+import type { ReservationView } from '../reserve/objects.ts'
 import { reservation } from '../reserve/testing/objects.ts'
-import { poolCounters } from './pool.ts'
-import { Pools } from './pools.ts'
+import { type PoolCounters, poolCounters } from './pool.ts'
 
 const MOST = 9223372036854775807n
 
-function counted(addresses: readonly string[], avoidBuggyIps: boolean, used: readonly string[] = []) {
-  const pools = new Pools([pool('p', addresses, { avoidBuggyIps })])
-  for (const address of used) {
-    const home = pools.find(ip(address))
-    home?.pool.take(home.block, home.offset)
-  }
-  const index = pools.get('p')
-  if (index === undefined) throw new Error('no pool')
-  return index
+function counted(
+  addresses: readonly string[],
+  avoidBuggyIps: boolean,
+  used: readonly string[] = [],
+  reservations: readonly ReservationView[] = [],
+): PoolCounters {
+  const services = used.map((address) => service({ name: address, ips: [address] }))
+  const [entry] = rebuildAddressIndex({
+    services: new Map(services.map((view) => [view.key, view])),
+    claims: new Map(),
+    namespaces: new Map(),
+    reservations: new Map(reservations.map((view) => [view.name, view])),
+    config: { pools: [pool('p', addresses, { avoidBuggyIps })], l2Advertisements: [], bgp: undefined },
+    lbClass: undefined,
+  }).findAvailable()
+  if (entry === undefined) throw new Error('no pool')
+  return poolCounters(...entry)
 }
 
 const capacities: readonly (readonly [string, boolean, bigint, bigint])[] = [
@@ -37,15 +44,14 @@ const capacities: readonly (readonly [string, boolean, bigint, bigint])[] = [
 
 describe('capacity', () => {
   test.each(capacities)('%s, avoidBuggyIps %s', (addresses, avoid, ipv4, ipv6) => {
-    const index = counted(addresses.split(' '), avoid)
-    expect(poolCounters(index)).toMatchObject({ availableIPv4: ipv4, availableIPv6: ipv6 })
+    expect(counted(addresses.split(' '), avoid)).toMatchObject({ availableIPv4: ipv4, availableIPv6: ipv6 })
   })
 })
 
 describe('poolCounters', () => {
   test('an address in use is not available', () => {
     const used = ['198.51.100.7', '198.51.100.9', '2001:db8::5', '2001:db8::ffff:ffff:ffff:ffff', '203.0.113.1']
-    expect(poolCounters(counted(['198.51.100.0/28', '2001:db8::/64'], false, used))).toEqual({
+    expect(counted(['198.51.100.0/28', '2001:db8::/64'], false, used)).toEqual({
       pool: 'p',
       assignedIPv4: 2n,
       assignedIPv6: 2n,
@@ -55,21 +61,15 @@ describe('poolCounters', () => {
   })
 
   test('a full pool has none available', () => {
-    const counters = poolCounters(counted(['198.51.100.0/31'], true, ['198.51.100.0', '198.51.100.1']))
+    const counters = counted(['198.51.100.0/31'], true, ['198.51.100.0', '198.51.100.1'])
     expect([counters.assignedIPv4, counters.availableIPv4]).toEqual([1n, 0n])
   })
 })
 
 test('a reserved address is not available, and counts once if it is in use as well', () => {
   const addresses = ['198.51.100.0-198.51.100.9', '2001:db8::/66']
-  const reserved = new Reserved(readReservations([reservation('r', { mode: 'Exclude', addresses })]))
-  const pools = new Pools([pool('web', ['198.51.100.0/28', '2001:db8::/64'], { avoidBuggyIps: true })], reserved)
-  const index = pools.get('web')
-  if (index === undefined) throw new Error('no pool')
-  expect(poolCounters(index)).toMatchObject({ assignedIPv4: 0n, availableIPv4: 6n, availableIPv6: MOST })
-  for (const address of ['198.51.100.3', '198.51.100.12']) {
-    const home = pools.find(ip(address))
-    home?.pool.take(home.block, home.offset)
-  }
-  expect(poolCounters(index)).toMatchObject({ assignedIPv4: 2n, availableIPv4: 5n })
+  const count = (...used: readonly string[]) =>
+    counted(['198.51.100.0/28', '2001:db8::/64'], true, used, [reservation('r', { mode: 'Exclude', addresses })])
+  expect(count()).toMatchObject({ assignedIPv4: 0n, availableIPv4: 6n, availableIPv6: MOST })
+  expect(count('198.51.100.3', '198.51.100.12')).toMatchObject({ assignedIPv4: 2n, availableIPv4: 5n })
 })

@@ -7,7 +7,7 @@ import { type Cidr, type Family, familyOf, type Ip, ipFromInt } from '@clarion/i
 import type { WritePoolStatus } from '../effects.ts'
 import type { PoolView } from '../facts.ts'
 import type { Reserved } from '../reserve/reservations.ts'
-import { countAddresses, joinSpans, type Span, spanOf, spanOfCidr, spansMeet, spansWithin } from '../span.ts'
+import { joinSpans, type Span, spanOf, spanOfCidr, spansMeet, spansWithin } from '../span.ts'
 import type { InitialMask } from './bit-trie.ts'
 import {
   type Block,
@@ -104,12 +104,6 @@ export class Pool {
     this.#byFamily[family].inCooldown[kind] += more
   }
 
-  /** Counts the addresses that are reserved and not in use. */
-  reservedUnused(family: Family): bigint {
-    const { reservedUnused, inCooldown } = this.#byFamily[family]
-    return reservedUnused + BigInt(inCooldown.reserved)
-  }
-
   /** Marks an address as taken. It must have been free. The caller updates `leastRecentlyUsed` itself, here and in `release`. */
   take(block: Block, offset: number): void {
     this.#byFamily[block.cidr.family].take(block, offset)
@@ -134,7 +128,6 @@ class FamilyState {
   /** The number of taken addresses, including the reserved ones and those in cooldown. */
   taken = 0
   readonly inCooldown: Record<CooldownKind, number> = { ordinary: 0, reserved: 0, declined: 0 }
-  reservedUnused = 0n
 
   constructor(view: PoolView, family: Family, reserved: Reserved) {
     const cidrs = view.cidrs.filter((cidr) => cidr.family === family).flatMap((cidr) => splitCidr(cidr, reserved, view))
@@ -142,7 +135,6 @@ class FamilyState {
     const nodeSpans = joinSpans(Array.from(view.nodeIps?.keys() ?? [], spanOf))
     this.blocks = cidrs.map((cidr, place) => {
       const spans = [...reserved.within(spanOfCidr(cidr))]
-      for (const span of spans) this.reservedUnused += countAddresses(span, view)
       return {
         cidr,
         place,
@@ -160,14 +152,12 @@ class FamilyState {
 
   take(block: Block, offset: number): void {
     this.taken++
-    if (isInRuns(block.reserved, offset)) this.reservedUnused--
-    else this.#setOf(block, offset)?.take(block, offset)
+    if (!isInRuns(block.reserved, offset)) this.#setOf(block, offset)?.take(block, offset)
   }
 
   release(block: Block, offset: number): void {
     this.taken--
-    if (isInRuns(block.reserved, offset)) this.reservedUnused++
-    else this.#setOf(block, offset)?.release(block, offset)
+    if (!isInRuns(block.reserved, offset)) this.#setOf(block, offset)?.release(block, offset)
   }
 
   /** Returns the set in which a search finds the address while it is free. */
@@ -195,30 +185,19 @@ function endingIn0Or255(cidr: Cidr): InitialMask {
 // The counters in a pool's status are capped at the largest int64. MetalLB's overflow and become negative.
 const MAX_COUNT = 2n ** 63n - 1n
 
-/** How many addresses of a family the pool can give, without those that avoidBuggyIps leaves out. */
-function sizeOf(pool: Pool, family: Family): bigint {
-  return pool.blocks(family).reduce((n, { cidr }) => n + countAddresses(spanOfCidr(cidr), pool.view), 0n)
-}
-
-function capCount(size: bigint): bigint {
+export function capCount(size: bigint): bigint {
   return size < MAX_COUNT ? size : MAX_COUNT
 }
 
 export type PoolCounters = Omit<WritePoolStatus, 'do'>
 
-export function poolCounters(pool: Pool): PoolCounters {
+/** `available` comes from `AddressIndex.findAvailable`. */
+export function poolCounters(pool: Pool, available: Readonly<Record<Family, { readonly count: bigint }>>): PoolCounters {
   return {
     pool: pool.name,
     assignedIPv4: BigInt(pool.inUse('ipv4')),
     assignedIPv6: BigInt(pool.inUse('ipv6')),
-    availableIPv4: available(pool, 'ipv4'),
-    availableIPv6: available(pool, 'ipv6'),
+    availableIPv4: available.ipv4.count,
+    availableIPv6: available.ipv6.count,
   }
-}
-
-/** Counts the addresses that are not in use, for the pool's status. Reserved addresses and those in a strict cooldown are left out. */
-function available(pool: Pool, family: Family): bigint {
-  const taken = pool.inUse(family) + (pool.view.cooldown?.strict === true ? pool.inCooldown(family) : 0)
-  const left = capCount(sizeOf(pool, family) - pool.reservedUnused(family)) - BigInt(taken)
-  return left > 0n ? left : 0n
 }

@@ -1,0 +1,87 @@
+/**
+ * Answers "how many IPs can I still hand out?" for the commands, the web page, the pool's status, the metrics and the alerts. An address
+ * is *available* if a new Service gets it from its pool without requesting it (allocate/pick-address.ts). In this pool, four are:
+ *
+ *     192.0.2.1     a router probably has it       available, but assigned late
+ *     192.0.2.2     a node has it                  no
+ *     192.0.2.3     used                           no
+ *     192.0.2.4     in cooldown                    available, unless the cooldown is strict or from a backup
+ *     192.0.2.5     another machine has answered   available, but assigned last
+ *     192.0.2.6     reserved                       no
+ *     192.0.2.7     unused                         available
+ *
+ * Quotas and spec.serviceAllocation do not count, because they depend on the Service.
+ */
+import { type Family, familyOf } from '@clarion/inet'
+import { capCount, type Pool } from '../pools/pool.ts'
+import { countAddresses, joinSpans, type Span, spanOf, spanOfCidr, spansWithin, subtractSpans } from '../span.ts'
+import type { AddressIndex } from './address-index.ts'
+import type { CooldownAddress } from './cooldowns.ts'
+
+/** What one pool can still give in one family. */
+export interface Available {
+  /** The number of new Services that get an address. */
+  readonly count: bigint
+  /** The spans in which each address that is neither used nor in cooldown is available, in ascending order. */
+  readonly open: readonly Span[]
+  /** The available addresses among those in cooldown, in no order. */
+  readonly inCooldown: readonly CooldownAddress[]
+  /** The number of addresses that only a strict or restored cooldown keeps from new Services. */
+  readonly keptBack: number
+}
+
+export type AvailableByPool = ReadonlyMap<Pool, Readonly<Record<Family, Available>>>
+
+/** O(addresses in use) */
+export function findAvailable(index: AddressIndex): AvailableByPool {
+  const tallies = new Map(
+    Array.from(index.pools?.all() ?? [], (pool) => [
+      pool,
+      { ipv4: new Tally(pool, 'ipv4', index), ipv6: new Tally(pool, 'ipv6', index) },
+    ]),
+  )
+  for (const { ip } of index.holdings()) {
+    const pool = index.poolAt(ip)
+    if (pool !== undefined) tallies.get(pool)?.[familyOf(ip)].noteTaken(spanOf(ip), index.inCooldown.get(ip))
+  }
+  return tallies
+}
+
+class Tally implements Available {
+  count: bigint
+  readonly open: readonly Span[]
+  readonly inCooldown: CooldownAddress[] = []
+  keptBack = 0
+  /** The spans that are not set apart for a reservation, a node or NetBox. */
+  readonly #assignable: readonly Span[]
+  readonly #isStrict: boolean
+  /** A Service waits for the next sync with NetBox, rather than take an address that another machine may have. */
+  readonly #awaitsNetBox: boolean
+
+  constructor(pool: Pool, family: Family, { constraints }: AddressIndex) {
+    const { name, view } = pool
+    const spans = joinSpans(pool.blocks(family).map(({ cidr }) => spanOfCidr(cidr)))
+    const reserved = spans.flatMap((span) => constraints.reserved.within(span))
+    const ofNodes = Array.from(view.nodeIps?.keys() ?? [], spanOf)
+    this.#assignable = subtractSpans(spans, [...reserved, ...ofNodes, ...constraints.unseenIn(name)])
+    this.#isStrict = view.cooldown?.strict === true
+    this.#awaitsNetBox = constraints.whyAwaited(name, family) !== undefined
+    const avoided = this.#awaitsNetBox ? (view.usedByCluster ?? []).map(spanOfCidr) : []
+    this.open = constraints.whyNotSynced(name) === undefined ? subtractSpans(this.#assignable, avoided) : []
+    this.count = capCount(this.open.reduce((sum, span) => sum + countAddresses(span, view), 0n))
+  }
+
+  /** Records an address that is used, or else in cooldown. */
+  noteTaken(address: Span, cooling: CooldownAddress | undefined): void {
+    if (spansWithin(this.open, address).length > 0) this.count--
+    if (cooling === undefined || spansWithin(this.#assignable, address).length === 0) return
+    const { declinedTo, isRestored } = cooling.cooldown
+    if (declinedTo !== undefined && this.#awaitsNetBox) return
+    if (declinedTo === undefined && (this.#isStrict || isRestored)) {
+      this.keptBack++
+      return
+    }
+    this.count++
+    this.inCooldown.push(cooling)
+  }
+}
