@@ -26,5 +26,11 @@ export function formatTime(at: string): string {
   return `${date.toLocaleDateString('en-GB', { day: 'numeric', month: 'short' })} ${time.slice(0, 5)}`
 }
 
+const UTC_TIME = /\b\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d+)?Z/g
+
+/** Prepares a sentence that the commands share. Its times are in UTC, and the page shows all times in the reader's time zone. */
+export const formatSentence = (text: string): string =>
+  escapeInvisible(text).replace(UTC_TIME, (time) => (Number.isNaN(Date.parse(time)) ? time : formatTime(time)))
+
 /** Says that a request of the page has failed. */
 export const NO_ANSWER = 'clarion ui does not answer. The page keeps trying.'

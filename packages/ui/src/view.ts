@@ -11,6 +11,8 @@ export interface View {
   /** This changes whenever the view is rebuilt. The page then fetches the Services, search hits and open details again. */
   readonly revision: number
   readonly cluster: string
+  /** The command that opens a page of the same cluster, with the user's options. */
+  readonly command?: string
   /** Says whether the cluster is watched or polled, or whether its API server or all its speakers have stopped answering. */
   readonly pace: 'live' | 'every 10 s' | 'not live'
   readonly verdict: Verdict
@@ -143,6 +145,8 @@ export interface PoolRow {
   /** A line with the pool's ranges, and the namespaces or Services that may use it. */
   readonly about: string
   readonly counts: Readonly<Record<AddressState, number>>
+  /** The number of new Services that get an address. It can include addresses in cool-down, and those that the cluster uses. */
+  readonly available: number
   /** The map of a small pool, which is drawn with a cell for each address. It is empty for a large or folded pool. */
   readonly grid: readonly MapRange[]
   /** For a large pool, a table of its first runs of consecutive addresses in the same state. */

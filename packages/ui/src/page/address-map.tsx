@@ -1,6 +1,6 @@
 /** The pools with their address maps. Each state has a shape of its own, so the map needs no colour. */
 import { Fragment, type VNode } from 'preact'
-import { countOf, escapeInvisible, formatCount } from '../format.ts'
+import { countOf, escapeInvisible, formatCount, formatSentence } from '../format.ts'
 import {
   type AddressState,
   type ListedPool,
@@ -44,9 +44,12 @@ export function Pools({ pools, arePoolsOld }: View): VNode {
   )
 }
 
-export function Pool({ name, family, about, counts, grid, stretches, warning = '' }: PoolRow): VNode {
+export function Pool({ name, family, about, counts, available, grid, stretches, warning = '' }: PoolRow): VNode {
   const presentStates = STATES.filter((state) => counts[state] > 0)
   const size = presentStates.reduce((sum, state) => sum + counts[state], 0)
+  // Only one figure is called free: that of `clarion pools`.
+  const isFreeApart = formatCount(available) !== formatCount(counts.free)
+  const nameState = (state: AddressState): string => (state === 'free' && isFreeApart ? 'unused' : STATE_WORDS[state])
   return (
     <li class="pool">
       <div>
@@ -60,10 +63,11 @@ export function Pool({ name, family, about, counts, grid, stretches, warning = '
           {presentStates.map((state) => (
             <span key={state}>
               <i class={`key ${state}`} />
-              {formatCount(counts[state])} {STATE_WORDS[state]}
+              {formatCount(counts[state])} {nameState(state)}
             </span>
           ))}
-          {counts.free === 0 && <Text look="bad" text="none free" />}
+          {isFreeApart && available > 0 && <Text text={`${formatCount(available)} free for new Services`} />}
+          {available === 0 && <Text look="bad" text="none free" />}
           {warning !== '' && <Text look="bad" text={warning} />}
         </p>
       </div>
@@ -102,7 +106,7 @@ const drawCells = ({ state, addresses, note }: MapStretch): readonly VNode[] =>
       class={state}
       href={linkTo('address', address)}
       tabIndex={-1}
-      title={escapeInvisible(`${address} is ${STATE_WORDS[state]}${note && `: ${note}`}`)}
+      title={formatSentence(`${address} is ${STATE_WORDS[state]}${note && `: ${note}`}`)}
     >
       {/\w*$/.exec(address)?.[0] || '0'}
     </a>

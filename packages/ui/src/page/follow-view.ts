@@ -30,7 +30,16 @@ export function followView(show: Show): void {
 
   function onServerLost(): void {
     interrupt('clarion ui does not answer', 'Look at its terminal. The page keeps trying.')
-    timer = setTimeout(connect, RETRY_AFTER_MS)
+    timer = setTimeout(reconnect, RETRY_AFTER_MS)
+  }
+
+  /** A new `clarion ui` on the same port has another secret, and answers 404. An EventSource does not show that status. */
+  async function reconnect(): Promise<void> {
+    const signal = AbortSignal.timeout(SERVER_TIMEOUT_MS)
+    const answer = await fetch('events', { method: 'HEAD', signal }).catch(() => undefined)
+    if (answer?.status === 404) interrupt('clarion ui was started again', 'Open the new address, which it has printed.')
+    else if (answer === undefined) onServerLost()
+    else connect()
   }
 
   function restartTimeout(): void {

@@ -1,5 +1,5 @@
 import type { VNode } from 'preact'
-import { escapeInvisible } from '../format.ts'
+import { formatSentence } from '../format.ts'
 
 /** scripts/build.ts fills in the URL of the folder docs. It is empty unless the release is published. */
 declare const MANUAL_URL: string
@@ -21,7 +21,7 @@ export function Message({ text }: { text: string }): VNode {
   return (
     <>
       {pieces.map((piece, i) =>
-        i % 2 === 0 ? escapeInvisible(piece) : <ManualLink key={i} path={piece} text={`docs${piece}`} />,
+        i % 2 === 0 ? formatSentence(piece) : <ManualLink key={i} path={piece} text={`docs${piece}`} />,
       )}
     </>
   )

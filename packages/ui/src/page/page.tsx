@@ -9,7 +9,7 @@ import { useThrottled } from './hooks.ts'
 import { ManualLink } from './manual.tsx'
 import { linkTo } from './navigation.ts'
 import { Nodes } from './nodes.tsx'
-import { Needs, Rows } from './parts.tsx'
+import { Needs, Rows, UiCommand } from './parts.tsx'
 import { Peers } from './peers.tsx'
 import { Search } from './search.tsx'
 import { Services } from './services.tsx'
@@ -29,7 +29,7 @@ export function Page({ view }: { view: View }): VNode {
   const isStale = pace === 'not live'
   const banner = isStale && <StaleBanner {...verdict} />
   return (
-    <>
+    <UiCommand.Provider value={view.command ?? 'clarion ui'}>
       <header>
         <b>Clarion</b>
         <span class="soft">{escapeInvisible(cluster)}</span>
@@ -78,7 +78,7 @@ export function Page({ view }: { view: View }): VNode {
         </div>
       </main>
       <DetailsOfLocation revision={revision} banner={banner} />
-    </>
+    </UiCommand.Provider>
   )
 }
 

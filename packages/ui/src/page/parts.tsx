@@ -1,7 +1,7 @@
 /** The components that the main page, the search and the details dialog share. */
-import type { VNode } from 'preact'
-import { useState } from 'preact/hooks'
-import { countOf, escapeInvisible, formatAge, formatCount } from '../format.ts'
+import { createContext, type VNode } from 'preact'
+import { useContext, useState } from 'preact/hooks'
+import { countOf, escapeInvisible, formatAge, formatCount, formatSentence } from '../format.ts'
 import { writeRoute } from '../route.ts'
 import type { AttentionItem, Cell, SessionCount, Table } from '../view.ts'
 import { useAgeMs } from './hooks.ts'
@@ -9,7 +9,7 @@ import { Message } from './manual.tsx'
 import { currentRoute, linkTo, linkToServices } from './navigation.ts'
 
 export function Text({ text, kind, look }: Cell): VNode {
-  const shown = look === 'code' || kind === 'address' ? allowBreaks(escapeInvisible(text)) : escapeInvisible(text)
+  const shown = look === 'code' || kind === 'address' ? allowBreaks(escapeInvisible(text)) : formatSentence(text)
   if (kind === undefined) return <span class={look}>{shown}</span>
   return (
     <a class={`${kind === 'address' ? 'code' : 'name'} ${look ?? ''}`} href={linkTo(kind, text)}>
@@ -100,7 +100,7 @@ export function Needs({ needs }: { needs: readonly AttentionItem[] }): VNode {
           </p>
           <dl>
             <dt>Why</dt>
-            <dd>{escapeInvisible(why)}</dd>
+            <dd>{formatSentence(why)}</dd>
             <dt>Fix</dt>
             <dd>
               <Message text={helps} />
@@ -138,9 +138,11 @@ function CopyButton({ text, label, done }: { text: string; label: string; done: 
   )
 }
 
+export const UiCommand = createContext('clarion ui')
+
 /** Copies a command that opens the same view. The URL cannot be shared, because it contains a secret and points to localhost. */
 export const ShareButton = (): VNode => (
-  <CopyButton text={`clarion ui --view '${writeRoute(currentRoute())}'`} label="Share" done="Command copied" />
+  <CopyButton text={`${useContext(UiCommand)} --view '${writeRoute(currentRoute())}'`} label="Share" done="Command copied" />
 )
 
 interface FoldedProps {

@@ -64,7 +64,8 @@ export async function runUi(options: UiOptions, print: (text: string) => void): 
     inspections.notice([view.verdict.title, view.verdict.level, getSurvey().services.idle.map(({ key }) => key)])
     // Suggested commands get --context and the like. A view that is reused while the cluster is unreachable has these options
     // already.
-    return view.needs === lastView?.needs ? view : { ...view, ...commands.aimAll({ needs: view.needs, verdict: view.verdict }) }
+    if (view.needs === lastView?.needs) return view
+    return { ...view, ...commands.aimAll({ needs: view.needs, verdict: view.verdict }), command: commands.clarion('ui') }
   }, systemClock)
   const connection = await followCluster(options, invalidate)
   const commands = commandsAt({ ...options, ...connection.settings })

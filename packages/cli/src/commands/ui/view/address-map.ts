@@ -2,7 +2,14 @@
  * Prepares the UI's map of a pool. A small pool gets a grid with a cell per address. A large one gets a table of "stretches",
  * which are consecutive addresses in the same state.
  */
-import { addressesOfStretch, type PlannedAddress, type PoolPlan, type PoolView, type Stretch } from '@clarion/core'
+import {
+  type AddressUse,
+  addressesOfStretch,
+  type PlannedAddress,
+  type PoolPlan,
+  type PoolView,
+  type Stretch,
+} from '@clarion/core'
 import { type AddressRow, describePoolUsers, describeRow, rangeText, toAddressRow } from '@clarion/diagnosis'
 import { type Cell, formatCount, type MapStretch, type PoolRow, STATE_WORDS, type Table } from '@clarion/ui'
 import { code, link, plain, soft, tabulate } from './cells.ts'
@@ -21,7 +28,8 @@ export const mapPool = (plan: PoolPlan): readonly PoolRow[] => describePool(plan
 /** Returns one row per IP family, with counts only. */
 export const countPool = (plan: PoolPlan): readonly PoolRow[] => describePool(plan, { hasMap: false })
 
-function describePool({ view: pool, ranges, counts }: PoolPlan, { hasMap }: { readonly hasMap: boolean }): readonly PoolRow[] {
+function describePool(plan: PoolPlan, { hasMap }: { readonly hasMap: boolean }): readonly PoolRow[] {
+  const { view: pool, ranges, counts, available } = plan
   return Array.from(counts, ([family, count]) => {
     const familyRanges = ranges.filter((range) => range.family === family)
     const stretches = hasMap ? familyRanges.flatMap((range) => range.stretches) : []
@@ -46,11 +54,17 @@ function describePool({ view: pool, ranges, counts }: PoolPlan, { hasMap }: { re
         cluster: Number(cluster),
         free: Number(free),
       },
+      available: Number(available[family].count),
       grid: (hasMap && isSmall ? familyRanges : []).map((range) => ({
         written: range.written,
         stretches: range.stretches.map((stretch) => mapStretch(stretch, pool)),
       })),
-      stretches: tabulateStretches(`Addresses of ${pool.name}`, pool, isSmall ? [] : joinUsed(stretches), MAX_STRETCHES),
+      stretches: tabulateStretches(
+        `Addresses of ${pool.name}`,
+        pool,
+        isSmall ? [] : joinNeighbours(stretches, ['used', 'cool-down']),
+        MAX_STRETCHES,
+      ),
     }
   })
 }
@@ -76,14 +90,17 @@ function splitAtAvoided(stretch: Stretch): readonly Stretch[] {
   return parts
 }
 
-/** Neighbouring addresses in use become one stretch, with the Services of its first address. */
-function joinUsed(stretches: readonly Stretch[]): readonly Stretch[] {
+const isDeclined = ({ holding }: Stretch): boolean => holding?.claim?.cooldown?.declinedTo !== undefined
+
+/** Neighbouring addresses in one of `states` become one stretch, with the Services of its first address. A declined one keeps its row. */
+export function joinNeighbours(stretches: readonly Stretch[], states: readonly AddressUse[]): readonly Stretch[] {
   const joined: Stretch[] = []
+  const mayJoin = (stretch: Stretch): boolean => states.includes(stretch.state) && !isDeclined(stretch)
   for (const next of stretches) {
     const previous = joined.at(-1)
-    const follows = previous?.state === 'used' && next.state === 'used' && previous.last + 1n === next.first
+    const follows = previous?.state === next.state && previous.last + 1n === next.first && mayJoin(previous) && mayJoin(next)
     if (!follows || previous.reservation !== next.reservation) joined.push(next)
-    else joined[joined.length - 1] = { ...previous, last: next.last, size: previous.size + 1n }
+    else joined[joined.length - 1] = { ...previous, last: next.last, size: previous.size + 1n, holding: undefined }
   }
   return joined
 }
@@ -92,10 +109,10 @@ export function tabulateStretches(title: string, pool: PoolView | undefined, str
   return tabulate(title, stretches.flatMap(splitAtAvoided), (stretch) => describeStretch({ pool, stretch }), max)
 }
 
-/** Returns the table row of a stretch. Used addresses link to the details that list their Services. */
+/** Returns the table row of a stretch. Addresses that are used or in cool-down link to the details that list their Services. */
 function describeStretch(entry: PlannedAddress): readonly Cell[] {
   const row = toAddressRow(entry)
-  const addresses = row.state === 'used' ? link('address', rangeText(row)) : code(rangeText(row))
+  const addresses = row.state === 'used' || row.state === 'cool-down' ? link('address', rangeText(row)) : code(rangeText(row))
   const count = row.count === 1 ? '' : `${formatCount(Number(row.count))} `
   return [addresses, plain(`${count}${STATE_WORDS[row.state]}`), describeHolders(row)]
 }
@@ -103,6 +120,7 @@ function describeStretch(entry: PlannedAddress): readonly Cell[] {
 function describeHolders(row: AddressRow): Cell {
   const [service, ...sharers] = row.services
   if (service === undefined) return soft(describeRow(row))
+  if (row.state === 'cool-down' && row.count === 1) return { ...link('service', service), after: describeRow(row) }
   return { ...link('service', service), ...((row.count !== 1 || sharers.length > 0) && { after: 'and others' }) }
 }
 

@@ -3,6 +3,7 @@
  */
 
 import {
+  areOwnersKnown,
   describeCause,
   hasOtherAnnouncer,
   isFaulty,
@@ -52,7 +53,7 @@ const ZONE_LABEL = 'topology.kubernetes.io/zone'
 
 /**
  * While the API server is unreachable, this returns `lastView`, marked as "not live", which the page shows in grey, below a banner.
- * A view gets that mark too once all speakers have stopped answering.
+ * A view gets that mark too while no speaker answers.
  */
 export function buildView(survey: Survey, lastView: View | undefined, now: number): View {
   const { connection, allocation, speakers } = survey
@@ -81,15 +82,20 @@ export function buildView(survey: Survey, lastView: View | undefined, now: numbe
     quotas: allocation.quotas,
     peers: listPeers(survey),
   }
-  if (connection.whyUnreachable === undefined) {
-    const more = 'The nodes are shown as they were then, and the owners as the speakers have last reported them to the cluster.'
-    return speakers.silentSince === null
-      ? view
-      : markAsOld(view, { title: 'No speaker has answered since', since: speakers.silentSince, more })
-  }
+  if (connection.whyUnreachable === undefined) return markIfSpeakersAreSilent(view, survey)
   const since = new Date(connection.answeredAt ?? now).toISOString()
   const more = `${connection.whyUnreachable} The page shows the last known state.`
   return markAsOld(lastView ?? view, { title: 'Not known since', since, more })
+}
+
+function markIfSpeakersAreSilent(view: View, { speakers: { silentSince, unheardSince } }: Survey): View {
+  const since = silentSince ?? unheardSince
+  if (since === undefined) return view
+  const more =
+    silentSince === null
+      ? 'The page began to ask them then. It shows what they have last reported to the cluster.'
+      : 'The nodes are shown as they were then, and the owners as the speakers have last reported them to the cluster.'
+  return markAsOld(view, { title: 'No speaker has answered since', since, more })
 }
 
 /**
@@ -97,20 +103,26 @@ export function buildView(survey: Survey, lastView: View | undefined, now: numbe
  * or another program announces.
  */
 function evaluateCluster(
-  { connection, allocation, speakers, services, inspection }: Survey,
+  survey: Survey,
   headlines: readonly string[],
   warnings: readonly Trouble[],
   readFailures: readonly Trouble[],
 ): Verdict {
-  // `isBlind`: a kind that the allocator needs is unreadable. An unannounced Service that no check reports also means missing
-  // data.
-  const isUnchecked = allocation.isBlind || (headlines.length === 0 && services.unanswered.length > 0)
+  const { connection, allocation, speakers, services, inspection } = survey
+  const hasUnreported = headlines.length === 0 && services.unanswered.length > 0
+  // `isBlind`: a kind that the allocator needs is unreadable.
+  const isUnchecked = allocation.isBlind || (hasUnreported && !areOwnersKnown(survey))
   if (isUnchecked) return { level: 'unknown', title: 'Not known', more: 'Objects that the verdict needs cannot be read.' }
   const summary = sumUpServices(services.announced.length, allocation.services.length, speakers.isLive)
   const idleNote =
     services.idle.length === 0 ? '' : ` ${countOf(services.idle.length, 'Service has', 'Services have')} no ready pod.`
+  // The owners of both sides of a split count as announcing, so the summary would claim too much.
+  const doubt = speakers.undecided && 'It is not known which nodes the clients reach'
   if (headlines.length > 0)
-    return { level: 'bad', title: `${headlines.slice(0, MAX_HEADLINES).join('. ')}.`, more: `${summary}.` }
+    return { level: 'bad', title: `${headlines.slice(0, MAX_HEADLINES).join('. ')}.`, more: `${doubt ?? summary}.` }
+  if (doubt !== undefined) return { level: 'unknown', title: doubt, more: `The LAN is split.${idleNote}` }
+  // No check calls these an outage, as while another load balancer may announce them.
+  if (hasUnreported) return { level: 'unknown', title: summary, more: `No speaker reports the others yet.${idleNote}` }
   const isInspected = inspection !== undefined && services.idle.every(({ key }) => inspection.workloads.has(key))
   if (!isInspected) return { level: 'unknown', title: summary, more: `Some checks have not run yet.${idleNote}` }
   if (warnings.length > 0) return { level: 'unknown', title: summary, more: `Something may need attention.${idleNote}` }

@@ -13,9 +13,10 @@ const MAX_HITS = 50
  * it.
  */
 export function findSubjects(text: string, survey: Survey): Table {
-  const { query, port } = readSearch(text, survey)
-  const services = findServices(query, port, survey)
-  const rows = [...findUnusedAddress(query, survey), ...findByName(query, survey), ...services.rows]
+  const search = readSearch(text, survey)
+  const { query, isWholeIp } = search
+  const services = findServices(search, survey)
+  const rows = [...findUnusedAddress(query, survey), ...(isWholeIp ? [] : findByName(query, survey)), ...services.rows]
   const title = rows.length === 0 ? 'Nothing has this name, address or port.' : `${formatCount(rows.length)} found`
   const ranked = rows.map((row) => ({ row, rank: rankHit(row, query) })).sort((a, b) => b.rank - a.rank)
   const hits = tabulate(title, ranked, ({ row }) => row, MAX_HITS)
@@ -23,32 +24,44 @@ export function findSubjects(text: string, survey: Survey): Table {
   return services.rows.length > 0 ? { ...hits, rest: services.filter } : hits
 }
 
+interface Search {
+  readonly query: string
+  readonly port?: string | undefined
+  /** The query is an IP that was pasted, so it is not the beginning of a longer one that is still being typed. */
+  readonly isWholeIp: boolean
+}
+
 /**
- * Reduces what people paste to a name or an address: a URL, `192.0.2.1:80`, `[2001:db8::1]:80`, or a Service's name in the cluster's
- * DNS, such as `web.shop.svc`.
+ * Reduces what people paste to a name or an address: a URL with or without its scheme, `192.0.2.1/32`, `[2001:db8::1]:80`, or a
+ * Service's name in the cluster's DNS, such as `web.shop.svc`.
  */
-function readSearch(text: string, { connection }: Survey): { readonly query: string; readonly port?: string | undefined } {
+function readSearch(text: string, survey: Survey): Search {
   const typed = text.trim().toLowerCase()
-  const [, authority = typed] = /^[a-z][\w+.-]*:\/\/(?:[^/@]*@)?([^/?#]+)/.exec(typed) ?? []
+  // A range of a pool or a reservation would otherwise be read as an IP with a path.
+  if (typed.includes('/') && findByName(typed, survey).length > 0) return { query: typed, isWholeIp: false }
+  const [, ofUrl] = /^[a-z][\w+.-]*:\/\/(?:[^/@]*@)?([^/?#]+)/.exec(typed) ?? []
+  // The name of a Service has a slash too, but neither a dot nor a colon before it.
+  const [beforePath = ''] = typed.split(/[/?#]/)
+  const authority = ofUrl ?? (/[.:]/.test(beforePath) ? beforePath : typed)
   const [, ipv6, other, port] = /^(?:\[([^\]]+)\]|([^:]*\.[^:]*))(?::(\d+))?$/.exec(authority) ?? []
   const host = ipv6 ?? other ?? authority
+  const ip = parseIp(host)
+  if (ip !== undefined) return { query: ip, port, isWholeIp: ip !== typed }
   const [name, namespace] = host.split('.')
   const key = `${namespace}/${name}`
-  return { query: connection.facts.services.has(key) ? key : host, port }
+  return { query: survey.connection.facts.services.has(key) ? key : host, port, isWholeIp: false }
 }
 
 const contains = (text: string, query: string): boolean => query !== '' && text.includes(query)
 
 /** Returns the matching Services, and the filter that comes closest to showing them in the table of Services. */
 function findServices(
-  query: string,
-  port: string | undefined,
+  { query, port, isWholeIp }: Search,
   survey: Survey,
 ): { readonly rows: Table['rows']; readonly filter: Partial<ServiceFilter> } {
-  const ip = parseIp(query)
   const state = SERVICE_STATES.find((name) => name.toLowerCase() === query)
   const all = listServices(survey)
-  const matchesAddress = (address: string) => contains(address, query) || address === ip
+  const matchesAddress = (address: string) => (isWholeIp ? address === query : contains(address, query))
   const named = all.filter(({ view }) => contains(view.key, query) || view.ips.some(matchesAddress))
   // The port chooses among Services that share an IP. If none has it, all are listed, because the port may be the mistake.
   const withPort = named.filter(({ view }) => hasPort(view, port ?? ''))

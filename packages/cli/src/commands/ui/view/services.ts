@@ -12,10 +12,12 @@ export interface ListedService {
   readonly state: ServiceState
   /** The pool of the Service's first address. It is empty if there is no address, or no pool has it. */
   readonly pool: string
-  /** That pool, or for a pending Service the pools for which it waits. */
+  /** That pool. For a pending Service these are the pools for which it waits, and for one that loses its IP the pool that gave it. */
   readonly pools: readonly string[]
   /** The cell of the column "Node": the announcing node, or else the Service's state. */
   readonly owner: Cell
+  /** Set if the controller delays or holds the release of its IP. `mark` is for the table. */
+  readonly loss: { readonly mark: string; readonly message: string } | undefined
 }
 
 const MAX_PORTS = 6
@@ -26,7 +28,9 @@ export function listServices({ allocation, speakers, services, inspection }: Sur
   const toListed = (view: ServiceView, state: ServiceState, owner: Cell): ListedService => {
     const [ip] = view.ips
     const pool = (ip && allocation.pools?.index.poolAt(ip)?.name) ?? ''
-    return { view, state, owner, pool, pools: allocation.awaitedPools.get(view.key) ?? [pool] }
+    const loss = findLoss(view, allocation)
+    const pools = allocation.awaitedPools.get(view.key) ?? [(loss && view.allocatedFromPool) ?? pool]
+    return { view, state, owner, pool, pools, loss }
   }
   const listAnnounced = (view: ServiceView): ListedService => {
     const owners = ownersByService.get(view.key) ?? []
@@ -47,6 +51,13 @@ export function listServices({ allocation, speakers, services, inspection }: Sur
   ]
 }
 
+function findLoss({ key }: ServiceView, { delayed, releaseHold, refusals }: Survey['allocation']): ListedService['loss'] {
+  const delay = delayed.get(key)
+  if (delay !== undefined) return { mark: 'about to lose it', message: delay }
+  if (!releaseHold?.lost.has(key)) return undefined
+  return { mark: 'release held', message: refusals.get(key)?.message ?? releaseHold.because }
+}
+
 /** Several nodes answer if the IPs of a dual-stack Service have parted, or if the speakers do not hear each other. */
 function describeNodes(nodes: readonly string[]): Cell {
   const [node] = nodes
@@ -63,9 +74,9 @@ export function tabulateServices(route: Route, survey: Survey): ServiceTable {
     .filter(matchesFilter(route))
     .map((service) => ({ service, rank: SORT_KEYS[route.sort](service, countPods) }))
     .sort((a, b) => sign * compareSortKeys(a.rank, b.rank) || (a.service.view.key < b.service.view.key ? -1 : 1))
-  const toRow = ({ view, pool, owner }: ListedService): readonly Cell[] => [
+  const toRow = ({ view, pool, owner, loss }: ListedService): readonly Cell[] => [
     link('service', view.key),
-    describeIps(view),
+    { ...describeIps(view), ...(loss && { after: loss.mark }) },
     plain(describePorts(view)),
     pool === '' ? plain('') : link('pool', pool),
     countPods(view),
