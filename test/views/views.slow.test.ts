@@ -37,6 +37,7 @@ test.each([
   ['a speaker starts in a group that is cut off, and takes IPs back there', 20168],
   ['a group was cut off while it was alone, so that the views must admit their doubt', 4147],
   ['a node has booted during a cut, and is then left alone on a LAN without a gateway', 70059],
+  ['a cut ends while the other node is cut off too, so that the page must forget it', 81064],
 ])(
   'each view tells what the wire shows when %s (history %i)',
   async (_, seed) => {

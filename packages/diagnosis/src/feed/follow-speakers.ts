@@ -13,8 +13,9 @@ import { hasOtherAnnouncer } from '../evidence/survey.ts'
 import { HANDOVER_MS, type Testimony } from '../ownership/testimony.ts'
 import { FollowedSpeaker, type FollowerDeps, MIN_SKEW_MS } from './followed-speaker.ts'
 import { MoveLog } from './move-log.ts'
+import { RecentCuts } from './recent-cuts.ts'
 import type { SpeakersReport } from './report.ts'
-import { type Memory, reportSpeakers, type Testimonies } from './report-speakers.ts'
+import { reportSpeakers, type Testimonies } from './report-speakers.ts'
 
 const READY_WITHIN_MS = 3_000
 const SYNC_INTERVAL_MS = 500
@@ -47,7 +48,7 @@ export function followSpeakers(connection: ClusterConnection, options: FeedOptio
   const { onChange, clock = systemClock, wallNow = Date.now } = options
   const followed = new Map<string, FollowedSpeaker>()
   const moves = new MoveLog()
-  const memory: Memory = { moves }
+  const cuts = new RecentCuts(clock, onChange)
   const startedAt = new Date(wallNow()).toISOString()
   const ready = Promise.withResolvers<void>()
   const cancelWait = clock.after(READY_WITHIN_MS, ready.resolve)
@@ -114,12 +115,13 @@ export function followSpeakers(connection: ClusterConnection, options: FeedOptio
   return {
     ready: ready.promise,
     report: () => ({
-      ...reportSpeakers(connection, [...followed.values()], chooseTestimonies(), memory),
+      ...reportSpeakers(connection, [...followed.values()], chooseTestimonies(), { moves, cuts }),
       unheardSince: areUnheard() ? startedAt : undefined,
     }),
     close() {
       cancelWait()
       cancelSync()
+      cuts.stop()
       ready.resolve()
       for (const speaker of followed.values()) speaker.close()
     },

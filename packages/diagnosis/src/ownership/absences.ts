@@ -6,7 +6,7 @@
  * 2. A node is missed if most of the other speakers miss it. Those that are unplugged, or with a link that is cut off, have no vote.
  *
  * If neither side knows that clients reach it, or both believe it, both count as present and are shown as owners. The views then say that
- * they are unsure. But a cut that was decided stays so while it lasts, because a speaker that stalls doubts its own link for some seconds.
+ * they are unsure. A cut that was just decided stays so for some seconds (../feed/recent-cuts.ts).
  */
 import type { ClusterFacts } from '@clarion/cluster'
 import type { LinkState, SpeakerSummary } from '@clarion/core'
@@ -21,6 +21,8 @@ export interface Absences {
   readonly gone: ReadonlySet<string>
   /** The links that have a carrier but are cut off, by node. */
   readonly cutOff: ReadonlyMap<string, readonly string[]>
+  /** A link is in `cutOff` only because it was so before. */
+  readonly hasUnprovenCut: boolean
   /** The nodes that miss each other on a LAN, if nothing shows on which side the clients are. */
   readonly undecided: readonly string[]
   /** The testimonies by node. A node without power is left out, although its stream stays open and silent. */
@@ -54,7 +56,10 @@ export function findAbsences(
   }
   const gone = new Set(missed.keys().filter((node) => !isConnected(node)))
   const present = witnesses.filter(({ node }) => heard.has(node) && !gone.has(node))
-  return { missed, gone, cutOff, undecided: findUndecided(present, { cutOff, heard }), heard }
+  const hasUnprovenCut = witnesses.some(
+    (witness) => (cutOff.get(witness.node)?.length ?? 0) > findCutOffLinks(witness, witnesses, new Map()).length,
+  )
+  return { missed, gone, cutOff, hasUnprovenCut, undecided: findUndecided(present, { cutOff, heard }), heard }
 }
 
 interface Witness extends Pick<SpeakerSummary, 'node' | 'links'> {
