@@ -1,11 +1,15 @@
 /** Tells the moves that clients have seen from those that only a speaker believes in. */
 import type { AddressMove } from '@clarion/core'
+import { parseIp } from '@clarion/inet'
 import type { ClusterConnection } from '../cluster/connection.ts'
 import type { Absences } from './absences.ts'
 import type { Testimony } from './testimony.ts'
 
 export const isFalseMove = (move: AddressMove, absences: Absences, connection: ClusterConnection): boolean =>
-  isMoveToCutOffNode(move, absences) || isFirstPlacement(move, connection) || isDeletion(move, connection)
+  isMoveToCutOffNode(move, absences) ||
+  isFirstPlacement(move, connection) ||
+  isDeletion(move, connection) ||
+  isDeclined(move, connection)
 
 /**
  * Whether the move happened only in the eyes of a node that was cut off, and so took all IPs. Its speaker withdraws such a move when
@@ -50,4 +54,10 @@ const CAUSED_BY_NODE: ReadonlySet<string> = new Set(['MemberLost', 'MemberLeft',
  */
 function isDeletion({ service, because }: AddressMove, { facts, unread }: ClusterConnection): boolean {
   return !unread.has('Service') && !facts.services.has(service) && !CAUSED_BY_NODE.has(because)
+}
+
+/** Whether another machine has the IP. The node that finds that out gives the IP up, and the next one probes it, but none announces it. */
+function isDeclined({ address }: AddressMove, { facts }: ClusterConnection): boolean {
+  const ip = parseIp(address)
+  return ip !== undefined && facts.claims.get(ip)?.cooldown?.declinedTo !== undefined
 }
