@@ -1,5 +1,11 @@
 import { describe, expect, test } from '@jest/globals'
-import { endpointsYaml, nodeYaml, poolYaml, serviceYaml, testCluster } from '../../../../../diagnosis/src/cluster/testing/test-cluster.ts'
+import {
+  endpointsYaml,
+  nodeYaml,
+  poolYaml,
+  serviceYaml,
+  testCluster,
+} from '../../../../../diagnosis/src/cluster/testing/test-cluster.ts'
 import { compareClusters } from '../compare.ts'
 import { overlay } from '../overlay.ts'
 import { applyPasswords } from './passwords.ts'
@@ -15,7 +21,14 @@ const WITH_SECRET = { passwordSecret: { name: 'tor' } }
 const REST = poolYaml('rack', '203.0.113.0/28') + nodeYaml('n1') + nodeYaml('n2') + advertisement()
 const WEB = serviceYaml('web', { ip: '203.0.113.1' }) + endpointsYaml('web', 'n1', 'n2')
 const LIVE = REST + WEB + peer('a', 1) + peer('b', 2)
-const OPTIONS = { cluster: 'the cluster', namespace: 'other', folder: 'f', lbClass: undefined, ignoreExcludeLB: false, unread: new Map() }
+const OPTIONS = {
+  cluster: 'the cluster',
+  namespace: 'other',
+  folder: 'f',
+  lbClass: undefined,
+  ignoreExcludeLB: false,
+  unread: new Map(),
+}
 
 async function planned(edit: string, { live = LIVE, before = new Map() as Passwords, written = new Map() as Passwords } = {}) {
   const [cluster, manifests] = await Promise.all([testCluster(live), testCluster(edit)])
@@ -31,7 +44,9 @@ describe('the plan of an edit', () => {
 
   test('names the sessions that restart, and the router that must follow', async () => {
     const { text, unchecked } = await planned(peer('a', 1, { myASN: 64_513 }))
-    expect(text).toMatch(/^BGPPeer a: the session of n1.* n2 restarts for a new myASN\. The router drops its routes meanwhile\.\n/)
+    expect(text).toMatch(
+      /^BGPPeer a: the session of n1.* n2 restarts for a new myASN\. The router drops its routes meanwhile\.\n/,
+    )
     expect(text).toMatch(/\nBGPPeer a: .*its settings of the sessions must change.*clarion peers a --router-config frr\n$/)
     expect(unchecked).toEqual(['whether the new sessions of BGPPeer a come up'])
   })
@@ -79,6 +94,10 @@ describe('the Secret of a peer', () => {
 
   test('counts as unchanged, and as not checked, if it may not be read', async () => {
     const report = await planned('', { live, before: secret({ fault: 'SecretNotRead' }), written: OLD })
-    expect(report).toMatchObject({ text: '', warnings: [], unchecked: [expect.stringContaining('Secret tor, which was not read')] })
+    expect(report).toMatchObject({
+      text: '',
+      warnings: [],
+      unchecked: [expect.stringContaining('Secret tor, which was not read')],
+    })
   })
 })
