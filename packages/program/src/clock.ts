@@ -2,7 +2,7 @@
 export interface Clock {
   /** Milliseconds, monotonic. */
   now(): number
-  /** Calls `run` once after `ms`, and even with 0 only after returning. Returns a function that cancels the timer. */
+  /** Calls `run` once after `ms`, and even with 0 or less only after returning. Returns a function that cancels the timer. */
   after(ms: number, run: () => void, slackMs?: number): () => void
   /** Whether this clock may fire up to `slackMs` late, so that several timers share one wake-up. */
   readonly usesSlack?: boolean
@@ -27,7 +27,7 @@ const { performance } = globalThis
 export const systemClock: Clock = {
   now: () => performance.now(),
   after(ms, run) {
-    if (ms === 0) {
+    if (ms <= 0) {
       // setTimeout(0) takes a whole millisecond, which would delay the IP of every new Service.
       const immediate = setImmediate(run)
       return () => clearImmediate(immediate)
@@ -41,7 +41,7 @@ export const systemClock: Clock = {
 export const backgroundClock: Clock = {
   now: () => performance.now(),
   after(ms, run) {
-    const timer = setTimeout(run, ms).unref()
+    const timer = setTimeout(run, Math.max(0, ms)).unref()
     return () => clearTimeout(timer)
   },
 }

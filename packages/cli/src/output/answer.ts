@@ -1,6 +1,7 @@
 /** An Answer is the result of a command: its data, its rendering as text, and its exit code. */
-import { stringify } from 'yaml'
+
 import type { Paint } from './paint.ts'
+import { writeYaml } from './yaml.ts'
 
 export const FORMATS = ['table', 'wide', 'json', 'yaml'] as const
 export type Format = (typeof FORMATS)[number]
@@ -20,6 +21,6 @@ export interface Answer {
 
 export function formatAnswer({ value, text }: Answer, format: Format, paint: Paint): string {
   if (format === 'json') return `${JSON.stringify(value, undefined, 2)}\n`
-  if (format === 'yaml') return stringify(JSON.parse(JSON.stringify(value)), { aliasDuplicateObjects: false })
+  if (format === 'yaml') return writeYaml(JSON.parse(JSON.stringify(value)), { aliasDuplicateObjects: false })
   return `${text(paint).trimEnd()}\n`
 }

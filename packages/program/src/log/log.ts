@@ -3,6 +3,7 @@
  * its levels, and a bound on how often one message is printed.
  */
 import { type Logger as Pino, pino } from 'pino'
+import { forTerminal } from '../printable.ts'
 import { createLimit } from './limit.ts'
 
 /** The values of `--log-level`. */
@@ -39,7 +40,9 @@ export function createLog(caller: string, level: LogLevel, now: () => number, wr
     timestamp: () => `,"ts":"${new Date().toISOString()}"`,
     formatters: { level: (label: string) => ({ level: label }) },
   }
-  const logger: Pino = write === undefined ? pino(options, pino.destination({ dest: 1, sync: true })) : pino(options, { write })
+  const destination = write === undefined ? pino.destination({ dest: 1, sync: true }) : { write }
+  // JSON leaves some characters that a terminal obeys, such as U+202E.
+  const logger: Pino = pino(options, { write: (line) => void destination.write(forTerminal(line, false)) })
   const limit = createLimit(BURST_LINES, LINES_PER_SECOND)
   const createMethod =
     (severity: Severity) =>

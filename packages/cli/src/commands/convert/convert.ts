@@ -2,7 +2,7 @@
 import { readConfig } from '@clarion/core'
 import { type FoundObjects, factsOf } from '@clarion/folder'
 import { isPlainObject, manifestWarnings, textAt } from '@clarion/kinds'
-import { stringify } from 'yaml'
+import { writeYaml } from '../../output/yaml.ts'
 import type { Conversion, ConversionRefusal, Converted, Draft, ObjectsOfKind, PoolDraft, ReaderResult } from './conversion.ts'
 import { readCiliumPolicy, readCiliumPool } from './read-cilium.ts'
 import { readCiliumAdvertisement, readCiliumPeerConfig, readCiliumPeers } from './read-cilium-bgp.ts'
@@ -149,5 +149,5 @@ export const listRemarks = ({ refusals, notes }: Conversion): readonly string[] 
 /** Renders YAML that kubectl can apply, with the refusals and notes as comments at its top. */
 export function renderConversion(conversion: Conversion): string {
   const comments = listRemarks(conversion).map((line) => `# ${line}`)
-  return [...comments, ...conversion.objects.map((object) => `---\n${stringify(object, FOR_KUBECTL)}`)].join('')
+  return [...comments, ...conversion.objects.map((object) => `---\n${writeYaml(object, FOR_KUBECTL)}`)].join('')
 }

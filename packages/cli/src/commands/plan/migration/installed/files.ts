@@ -4,7 +4,8 @@
  */
 import { isPlainObject, mergePatch } from '@clarion/kinds'
 import { FlagRefused } from '@clarion/program'
-import { Document, visit } from 'yaml'
+import { forTerminal } from '@clarion/program/printable'
+import { writeYaml } from '../../../../output/yaml.ts'
 import type { ReleaseFiles } from '../release-files.ts'
 import type { SourceChange } from '../source/compare-sets.ts'
 import { isRemoved } from '../source/read-frr-k8s.ts'
@@ -13,21 +14,9 @@ import type { Patch } from './difference.ts'
 import { findNamesake, type Installed, pairWorkloads } from './installed.ts'
 import { type AnyObject, anyObject, LAST_APPLIED, nameOf, omit } from './objects.ts'
 
-/** These characters must be escaped, because some of them end a line in YAML 1.1. */
-const UNSAFE_CHARACTERS = /[\u007f-\u009f\u2028\u2029]/g
-
-const escapeUnsafe = (text: string): string =>
-  text.replaceAll(UNSAFE_CHARACTERS, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`)
-
 /** Serializes as YAML 1.1, which Kubernetes reads. In that version a string such as `yes` needs quotes. */
 export function toYaml(value: unknown): string {
-  const document = new Document(value, { version: '1.1', aliasDuplicateObjects: false })
-  visit(document, {
-    Scalar(_, scalar) {
-      if (String(scalar.value).search(UNSAFE_CHARACTERS) >= 0) scalar.type = 'QUOTE_DOUBLE'
-    },
-  })
-  return escapeUnsafe(document.toString({ lineWidth: 0, doubleQuotedAsJSON: true }))
+  return writeYaml(value, { version: '1.1', aliasDuplicateObjects: false, lineWidth: 0, doubleQuotedAsJSON: true })
 }
 
 /** Splits an image reference into its name, optional tag and optional digest. */
@@ -67,7 +56,7 @@ function omitObject({ apiVersion, kind, metadata: { name } }: AnyObject): object
 /** Joins the patches of one target into one entry of the kustomization, with a line of JSON for each operation. */
 function joinPatches(patches: readonly Patch[]): object {
   const lines = patches.flatMap(({ operations }) => operations.map((operation) => `- ${JSON.stringify(operation)}\n`))
-  return { target: patches[0]?.target, patch: escapeUnsafe(lines.join('')) }
+  return { target: patches[0]?.target, patch: forTerminal(lines.join(''), false) }
 }
 
 /**
