@@ -244,7 +244,9 @@ describe('a typo in the range of a pool with one established Service', () => {
   test('shows a mistyped request, which costs no IP when the typo is undone', async () => {
     const { stage, before } = await open()
     await stage.apply([TYPO, annotated({ 'metallb.io/loadBalancerIPs': '10.0.0.1' })('a')])
-    expect(readCondition(stage)?.message).toContain('Its request is refused (["10.0.0.1"] is not allowed in config)')
+    expect(readCondition(stage)?.message).toContain(
+      'Its request is refused (["10.0.0.1"] is not allowed in config: no pool offers it)',
+    )
     await stage.apply([LAN])
     expect([listIps(stage), readCondition(stage)?.message]).toEqual([
       before,

@@ -159,7 +159,21 @@ const CASES: Readonly<Record<Refusal['why'], readonly Case[] | string>> = {
   PoolsExhausted: [
     [[lan(SMALL), holder(), web()], { 'add IPv4 addresses': [lan()], 'release some': [RELEASED] }],
     [[lan({ autoAssign: false }), web()], { 'change spec.autoAssign': [lan()], 'create a pool': [DMZ] }],
+    [
+      [DUAL_LAN, holder(), web({}, DUAL)],
+      { 'both families into one pool': [lan({ addresses: [`${ONE}-${TWO}`, `${SIX}/128`] })] },
+    ],
+  ],
+  PoolLacksFamily: [
     [[lan(), SIX_ONLY, web({}, DUAL)], { 'both families into one pool': [DUAL_LAN] }],
+    [[SIX_ONLY, web()], { 'add IPv4 addresses to a pool': [lan()] }],
+    [
+      [lan(), SIX_ONLY, web({ [POOL]: 'six' })],
+      {
+        'add IPv4 addresses to pool six': [pool('six', { addresses: [`${SIX}/128`, `${ELSEWHERE}/32`] })],
+        'another pool': [web({ [POOL]: 'lan' })],
+      },
+    ],
   ],
   NotForNamespace: [
     [
@@ -197,6 +211,15 @@ const CASES: Readonly<Record<Refusal['why'], readonly Case[] | string>> = {
         web({ [RESERVATION]: 'kept' }),
       ],
       { 'in place of spec.fromPool': [kept({ ...FOR_SHOP, addresses: [ONE, TWO] })], 'release one': [RELEASED] },
+    ],
+    [
+      [lan(), kept(FOR_SHOP), holder({ [IPS]: ONE }), web({ [RESERVATION]: 'kept' })],
+      { 'kept, or release one of its addresses, which shop/holder has': [RELEASED] },
+    ],
+    [[lan(), holder(), kept(BINDS_WEB), web()], { 'delete Service shop/holder': [RELEASED] }],
+    [
+      [DUAL_LAN, kept({ ...FOR_SHOP, addresses: ['2001:db8::2'] }), web({ [RESERVATION]: 'kept' })],
+      { 'list IPv4 addresses of a pool': [kept(FOR_SHOP)] },
     ],
   ],
   RequestContradicts: [

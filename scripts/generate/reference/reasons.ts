@@ -11,8 +11,10 @@ import { code, sentence, table } from './table.ts'
 const REFUSALS: Readonly<Record<Refusal['why'] | 'WriteRefused', string>> = {
   NoPools: 'There is no IPAddressPool in Clarion’s namespace.',
   PoolsUnknown: 'The configuration has a fault, and there is no earlier valid one.',
-  PoolsExhausted: 'No pool that assigns to this Service has a free IP of its family.',
+  PoolsExhausted: 'No pool that assigns to this Service has a free IP of its family, or no pool assigns to it.',
   PoolExhausted: 'The requested pool is full.',
+  PoolLacksFamily:
+    'The requested pool, or each pool that assigns to this Service, has no range of its IP family. For dual stack, one pool must have both.',
   UnknownPool:
     'The requested pool does not exist, or a configuration fault blocks it. The Service keeps its current IP while another pool has it.',
   NotForNamespace: 'The pool’s `serviceAllocation` excludes the namespace.',
@@ -128,6 +130,7 @@ const CHANGES: Readonly<Record<ChangeWord, string>> = {
   Held: 'The Service keeps its IP until you confirm the release. A second table shows the result of confirming.',
   Refused: 'A Service in your files gets no IP.',
   Handed: 'Another node announces the IP.',
+  Narrowed: 'The IP leaves an interface, and stays on another. A warning names it.',
   Widened: 'More interfaces or nodes can announce the IP in layer 2. A warning names them.',
   Silenced: 'The Service keeps its IP, but no node announces it.',
 }

@@ -155,6 +155,8 @@ type Cause =
   | { readonly why: 'TooManySharers'; readonly ip: Ip; readonly most: number }
   | { readonly why: 'PoolExhausted'; readonly pool: string; readonly wanted: IpFamilies }
   | { readonly why: 'PoolsExhausted'; readonly wanted: IpFamilies; readonly untried?: boolean } // untried: no pool even applies
+  // The requested `pool`, or else each pool that applies, has no range of the family `lacks`. `dual` means that none has both families.
+  | { readonly why: 'PoolLacksFamily'; readonly lacks: IpFamilies; readonly pool?: string }
   | { readonly why: NotFor; readonly pool: string }
   | { readonly why: 'PoolChanged'; readonly from: string; readonly to: string } // the Service requests the pool `to`
   | { readonly why: 'AddressReserved'; readonly ip: Ip; readonly reservation: string }
@@ -164,7 +166,21 @@ type Cause =
       readonly why: 'ReservationUnknown' | 'ReservationDenied' | 'ReservationExpired' | 'ReservationChoosing'
       readonly reservation: string
     }
-  | { readonly why: 'ReservationExhausted'; readonly reservation: string; readonly wanted: IpFamilies }
+  | {
+      readonly why: 'ReservationExhausted'
+      readonly reservation: string
+      readonly wanted: IpFamilies
+      /** No pool has an address of the reservation in this family. */
+      readonly lacks?: Family
+      /** The reservation lists addresses of the family `lacks`, but an exclusion or an older reservation wins them. */
+      readonly isOverruled?: boolean
+      /** The Service that has the reservation's only address of a family. */
+      readonly by?: ServiceKey
+      /** The reservation binds the refused Service and no longer admits `by`, so the address only waits for the deletion of `by`. */
+      readonly isHandOver?: boolean
+      /** The reservation has spec.fromPool instead of spec.addresses. */
+      readonly isFromPool?: boolean
+    }
   // The reservation that binds the Service has no address in a pool. `pool` is the missing one that its spec.fromPool names.
   | { readonly why: 'ReservationAwaitsPool'; readonly reservation: string; readonly pool?: string }
   | { readonly why: 'RequestContradicts'; readonly asked: string; readonly reservation: string } // `asked` is outside the reservation

@@ -135,12 +135,13 @@ describe('events that go with the status', () => {
     expect(written({ ...shown, assignedCondition: TRUE }, cleared, undefined, index())).toMatchObject({ condition: null })
     expect(written(shown, cleared, undefined, index())).not.toHaveProperty('condition')
   })
-  test('a former load balancer loses the condition Announced in the same write as its IP', () => {
+  test('a Service loses the condition Announced in the same write as its IP', () => {
     const announced = { ...shown, announcedCondition: { status: 'True', reason: 'Announced', message: 'from n1' } } as const
     expect(written({ ...announced, isLoadBalancer: false }, cleared, undefined, index())).toMatchObject({
       removesAnnounced: true,
     })
-    expect(written(announced, cleared, undefined, index())).not.toHaveProperty('removesAnnounced')
+    expect(written(announced, cleared, undefined, index())).toMatchObject({ removesAnnounced: true })
+    expect(written(shown, cleared, undefined, index())).not.toHaveProperty('removesAnnounced')
   })
 })
 

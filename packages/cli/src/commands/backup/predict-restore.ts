@@ -234,7 +234,7 @@ function describeFailure({ address, holders }: ClaimView, simulated: SimulatedSe
 
 function findRemedy(address: Ip, refusal: Refusal | undefined, namespace: string): string {
   if (refusal === undefined) return REQUEST_ADDRESS
-  if ('by' in refusal && refusal.ip !== address) return `first free its other address ${refusal.ip}`
+  if ('ip' in refusal && 'by' in refusal && refusal.ip !== address) return `first free its other address ${refusal.ip}`
   return REMEDIES[refusal.why] ?? remedyFor(refusal, namespace)
 }
 

@@ -217,7 +217,7 @@ Announcement, computed at 2026-05-01T10:00:00.000Z: no speaker answered
     const web = serviceYaml('web', { spec: ', ipFamilyPolicy: PreferDualStack', ip: '192.0.2.128' })
     expect((await explained(poolYaml('lan', '192.0.2.128/30') + web)).text).toContain(`
   keeps 192.0.2.128 of pool lan
-  no second address, PoolExhausted: no available IPs in pool lan
+  no second address, PoolLacksFamily: no available IPs in pool lan: it has no IPv6 addresses
   Fix: add IPv6 addresses to pool lan, or request another pool
 `)
   })

@@ -40,13 +40,17 @@ export const ASKING: readonly Scenario[] = [
     pools: [hold4],
     services: [{ name: 'a' }],
     expect: { a: 'PoolsExhausted' },
-    events: ['a AllocationFailed: Failed to allocate IP for "shop/a": no available IPs'],
+    events: [
+      'a AllocationFailed: Failed to allocate IP for "shop/a": no available IPs: no pool assigns IPs to this service automatically',
+    ],
   },
   {
     given: 'the Service requests an address outside all pools',
     services: [{ name: 'a', ask: ['203.0.113.1'] }],
     expect: { a: 'OutsideEveryPool' },
-    events: ['a AllocationFailed: Failed to allocate IP for "shop/a": ["203.0.113.1"] is not allowed in config'],
+    events: [
+      'a AllocationFailed: Failed to allocate IP for "shop/a": ["203.0.113.1"] is not allowed in config: no pool offers it',
+    ],
   },
   {
     given: 'a request cannot be read, and the Service has an address',
@@ -79,7 +83,7 @@ export const ASKING: readonly Scenario[] = [
     services: [{ name: 'a', ask: ['2001:db8:a::1'] }],
     expect: { a: 'FamilyMismatch' },
     events: [
-      'a AllocationFailed: Failed to allocate IP for "shop/a": requested loadBalancer IP(s) ["2001:db8:a::1"] does not match the ipFamily of the service',
+      'a AllocationFailed: Failed to allocate IP for "shop/a": requested loadBalancer IP(s) ["2001:db8:a::1"] does not match the ipFamily of the service, which is ipv4',
     ],
   },
   {
@@ -87,21 +91,23 @@ export const ASKING: readonly Scenario[] = [
     services: [{ name: 'a', families: BOTH, policy: 'PreferDualStack', ask: ['198.51.100.16'] }],
     expect: { a: 'FamilyMismatch' },
     events: [
-      'a AllocationFailed: Failed to allocate IP for "shop/a": requested loadBalancer IP(s) ["198.51.100.16"] does not match the ipFamily of the service',
+      'a AllocationFailed: Failed to allocate IP for "shop/a": requested loadBalancer IP(s) ["198.51.100.16"] does not match the ipFamily of the service, which is dual',
     ],
   },
   {
     given: 'the Service requests two addresses of different pools',
     services: [{ name: 'a', families: BOTH, policy: 'RequireDualStack', ask: ['198.51.100.0', '2001:db8:b::'] }],
     expect: { a: 'NotInOnePool' },
-    events: ['a AllocationFailed: Failed to allocate IP for "shop/a": ["198.51.100.0" "2001:db8:b::"] is not allowed in config'],
+    events: [
+      'a AllocationFailed: Failed to allocate IP for "shop/a": ["198.51.100.0" "2001:db8:b::"] is not allowed in config: both addresses must be of one pool',
+    ],
   },
   {
     given: 'the Service requests pool p4 and an address of pool dual',
     services: [{ name: 'a', askPool: 'p4', ask: ['198.51.100.16'] }],
     expect: { a: 'PoolNotCompatible' },
     events: [
-      'a AllocationFailed: Failed to allocate IP for "shop/a": requested loadBalancer IP(s) ["198.51.100.16"] is not compatible with requested address pool p4',
+      'a AllocationFailed: Failed to allocate IP for "shop/a": requested loadBalancer IP(s) ["198.51.100.16"] is not compatible with requested address pool p4: it belongs to pool dual',
     ],
   },
   {
@@ -113,8 +119,8 @@ export const ASKING: readonly Scenario[] = [
   {
     given: 'a Service with RequireDualStack requests a pool of one family',
     services: [{ name: 'a', families: BOTH, policy: 'RequireDualStack', askPool: 'p4' }],
-    expect: { a: 'PoolExhausted' },
-    events: ['a AllocationFailed: Failed to allocate IP for "shop/a": no available IPs in pool p4 for dual IPFamily'],
+    expect: { a: 'PoolLacksFamily' },
+    events: ['a AllocationFailed: Failed to allocate IP for "shop/a": no available IPs in pool p4: it has no IPv6 addresses'],
   },
   {
     given: 'a Service with RequireDualStack gets both addresses from one pool, IPv4 first, whatever its primary family',
@@ -129,7 +135,7 @@ export const ASKING: readonly Scenario[] = [
     expect: { a: '198.51.100.0 from p4' },
     events: [
       'a IPAllocated: Assigned IP ["198.51.100.0"]',
-      'a AdditionalAssignFailed: cannot assign additional IP in PreferDualStack: no available IPs in pool p4',
+      'a AdditionalAssignFailed: cannot assign additional IP in PreferDualStack: no available IPs in pool p4: it has no IPv6 addresses',
     ],
   },
   {
@@ -143,9 +149,9 @@ export const ASKING: readonly Scenario[] = [
     expect: { a: '2001:db8:a:: from p6', b: '198.51.100.0 from p4' },
     events: [
       'a IPAllocated: Assigned IP ["2001:db8:a::"]',
-      'a AdditionalAssignFailed: cannot assign additional IP in PreferDualStack: no available IPs in pool p6',
+      'a AdditionalAssignFailed: cannot assign additional IP in PreferDualStack: no available IPs in pool p6: it has no IPv4 addresses',
       'b IPAllocated: Assigned IP ["198.51.100.0"]',
-      'b AdditionalAssignFailed: cannot assign additional IP in PreferDualStack: no available IPs in pool p4',
+      'b AdditionalAssignFailed: cannot assign additional IP in PreferDualStack: no available IPs in pool p4: it has no IPv6 addresses',
     ],
   },
   {

@@ -21,7 +21,7 @@ export const BOUND = inP4AndHold4([
     later: (store) =>
       store.put({ ...storedAs(store, 'shop/b'), key: 'shop/a', name: 'a', uid: 'uid-a', ips: [], allocatedFromPool: undefined }),
     expect: { a: 'ReservationExhausted', b: '198.51.100.0 from p4' },
-    events: [assigned('b', RESERVED_VIP), failed('a', 'no free address in reservation "vip"')],
+    events: [assigned('b', RESERVED_VIP), failed('a', 'no free address in reservation "vip": its address is in use by shop/b')],
   },
   {
     given: 'a range is bound to a namespace: a reservation that names the Service comes first, and the last Service waits',
@@ -35,7 +35,11 @@ export const BOUND = inP4AndHold4([
       { name: 'c', created: 3 },
     ],
     expect: { a: '198.51.100.0 from p4', b: '198.51.100.9 from hold4', c: 'ReservationExhausted' },
-    events: [assigned('a', RESERVED_VIP), assigned('b', '198.51.100.9'), failed('c', 'no free address in reservation "team"')],
+    events: [
+      assigned('a', RESERVED_VIP),
+      assigned('b', '198.51.100.9'),
+      failed('c', 'no free address in reservation "team": its address is in use by shop/b'),
+    ],
   },
   {
     given: 'the bound address is in a pool with autoAssign off',

@@ -14,7 +14,7 @@ export const FOUND: readonly Scenario[] = [
     services: [{ name: 'a', ips: ['203.0.113.1'], from: 'old' }],
     expect: { a: '198.51.100.16 from dual' },
     events: [
-      'a ClearAssignment: current IP for "shop/a" not allowed by config, will attempt for new IP assignment: ["203.0.113.1"] is not allowed in config',
+      'a ClearAssignment: current IP for "shop/a" not allowed by config, will attempt for new IP assignment: ["203.0.113.1"] is not allowed in config: no pool offers it',
       'a IPAllocated: Assigned IP ["198.51.100.16"]',
     ],
   },

@@ -60,7 +60,7 @@ export const LATER: readonly Scenario[] = [
     expect: { a: '198.51.100.0 2001:db8:c:: from p4' },
     events: [
       'a IPAllocated: Assigned IP ["198.51.100.0"]',
-      'a AdditionalAssignFailed: cannot assign additional IP in PreferDualStack: no available IPs in pool p4',
+      'a AdditionalAssignFailed: cannot assign additional IP in PreferDualStack: no available IPs in pool p4: it has no IPv6 addresses',
       'a IPAllocated: Assigned additional IP "2001:db8:c::"',
     ],
   },
@@ -88,7 +88,7 @@ export const LATER: readonly Scenario[] = [
     events: [
       'a IPAllocated: Assigned IP ["198.51.100.0"]',
       'b IPAllocated: Assigned IP ["198.51.100.1"]',
-      'a ClearAssignment: current IP for "shop/a" not allowed by config, will attempt for new IP assignment: ["198.51.100.0"] is not allowed in config',
+      'a ClearAssignment: current IP for "shop/a" not allowed by config, will attempt for new IP assignment: ["198.51.100.0"] is not allowed in config: no pool offers it',
       'a IPAllocated: Assigned IP ["198.51.100.20"]',
     ],
   },
@@ -100,7 +100,7 @@ export const LATER: readonly Scenario[] = [
     expect: { a: '198.51.100.1 from p4' },
     events: [
       'a IPAllocated: Assigned IP ["198.51.100.0"]',
-      'a ClearAssignment: current IP for "shop/a" not allowed by config, will attempt for new IP assignment: ["198.51.100.0"] is not allowed in config',
+      'a ClearAssignment: current IP for "shop/a" not allowed by config, will attempt for new IP assignment: ["198.51.100.0"] is not allowed in config: no pool offers it',
       'a IPAllocated: Assigned IP ["198.51.100.1"]',
     ],
   },

@@ -56,7 +56,9 @@ export const PINNED: readonly Scenario[] = [
     pools: [ns, lab],
     services: [{ name: 'a' }],
     expect: { a: 'PoolsExhausted' },
-    events: ['a AllocationFailed: Failed to allocate IP for "shop/a": no available IPs'],
+    events: [
+      'a AllocationFailed: Failed to allocate IP for "shop/a": no available IPs: no pool assigns IPs to this service automatically',
+    ],
   },
   {
     given: 'a pinned pool with autoAssign off serves only requests of its own Services',
@@ -110,7 +112,7 @@ export const PINNED: readonly Scenario[] = [
     namespacesLater: { shop: x },
     expect: { a: '198.51.100.64 from web' },
     events: [
-      'a AllocationFailed: Failed to allocate IP for "shop/a": no available IPs',
+      'a AllocationFailed: Failed to allocate IP for "shop/a": no available IPs: no pool assigns IPs to this service automatically',
       'a IPAllocated: Assigned IP ["198.51.100.64"]',
     ],
   },

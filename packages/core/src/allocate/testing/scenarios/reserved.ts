@@ -72,7 +72,7 @@ export const RESERVED = inP4AndHold4([
     expect: { a: 'AddressExcluded', b: 'ReservationExhausted' },
     events: [
       failed('a', 'address 198.51.100.0 is excluded: no service gets it'),
-      failed('b', 'no free address in reservation "vip"'),
+      failed('b', 'no free address in reservation "vip": an exclusion or an older reservation has its addresses'),
     ],
   },
   {
@@ -118,7 +118,7 @@ export const RESERVED = inP4AndHold4([
     events: [
       assigned('a', RESERVED_VIP),
       assigned('b', '198.51.100.1'),
-      'a LoadBalancerFailed: invalid requested loadbalancer IPs: no free address in reservation "vip"',
+      'a LoadBalancerFailed: invalid requested loadbalancer IPs: no free address in reservation "vip": its address is in use by shop/b',
     ],
   },
   {
@@ -183,7 +183,10 @@ export const RESERVED = inP4AndHold4([
       { name: 'b', askReservation: 'younger' },
     ],
     expect: { a: 'AddressReserved', b: 'ReservationExhausted' },
-    events: [failed('a', 'address 198.51.100.0 is reserved for others'), failed('b', 'no free address in reservation "younger"')],
+    events: [
+      failed('a', 'address 198.51.100.0 is reserved for others'),
+      failed('b', 'no free address in reservation "younger": an exclusion or an older reservation has its addresses'),
+    ],
   },
   {
     given: 'a reservation in two pools, one not for the Service: it waits for the address of the other',
@@ -195,7 +198,11 @@ export const RESERVED = inP4AndHold4([
     ],
     later: (store) => store.remove('shop/a'),
     expect: { b: '198.51.100.9 from hold4' },
-    events: [assigned('a', '198.51.100.9'), failed('b', 'no free address in reservation "vip"'), assigned('b', '198.51.100.9')],
+    events: [
+      assigned('a', '198.51.100.9'),
+      failed('b', 'no free address in reservation "vip": its address is in use by shop/a'),
+      assigned('b', '198.51.100.9'),
+    ],
   },
   {
     given: 'a dual-stack Service requests a reservation with both families',
@@ -222,7 +229,7 @@ export const RESERVED = inP4AndHold4([
     reservations: [reservation('vip', { addresses: ['198.51.100.17'], allow: [{ namespaces: ['shop'] }] })],
     services: [{ name: 'a', families: BOTH, policy: 'RequireDualStack', askReservation: 'vip' }],
     expect: { a: 'ReservationExhausted' },
-    events: [failed('a', 'no free address in reservation "vip" for dual IPFamily')],
+    events: [failed('a', 'no free address in reservation "vip" for dual IPFamily: it has no IPv6 addresses of a pool')],
   },
   {
     given: 'permitted Services share a reserved address, and others with the same key do not',

@@ -9,7 +9,8 @@ const given = (name: string, ip: string) => `${name} IPAllocated: Assigned IP ["
 const lost = (name: string, why: string) =>
   `${name} ClearAssignment: current IP for "shop/${name}" not allowed by config, will attempt for new IP assignment: ${why}`
 const failed = (name: string, why: string) => `${name} AllocationFailed: Failed to allocate IP for "shop/${name}": ${why}`
-const differs = (name: string, by: string) => `can't change sharing key for "shop/${name}", address also in use by ${by}`
+const differs = (name: string, by: string) =>
+  `can't change sharing key for "shop/${name}", address also in use by ${by}, which has another sharing key or none`
 
 export const SHARING: readonly Scenario[] = [
   {
@@ -91,7 +92,7 @@ export const SHARING: readonly Scenario[] = [
       { ...k('b', 1), ask: ['198.51.100.0'] },
     ],
     expect: { a: '198.51.100.0 from p4', b: 'PortInUse' },
-    events: [given('a', '198.51.100.0'), failed('b', 'port TCP/80 is already in use on "198.51.100.0"')],
+    events: [given('a', '198.51.100.0'), failed('b', 'port TCP/80 is already in use on "198.51.100.0" by shop/a')],
   },
   {
     given: 'a Service that requests an address comes before those that take any',
@@ -191,7 +192,7 @@ export const SHARING: readonly Scenario[] = [
     events: [
       given('a', '198.51.100.0'),
       given('b', '198.51.100.0'),
-      lost('a', 'port TCP/443 is already in use on "198.51.100.0"'),
+      lost('a', 'port TCP/443 is already in use on "198.51.100.0" by shop/b'),
       given('a', '198.51.100.1'),
     ],
   },
@@ -214,6 +215,6 @@ export const SHARING: readonly Scenario[] = [
       { ...k('c', 2, HTTPS), ips: ['198.51.100.0'], from: 'p4' },
     ],
     expect: { a: '198.51.100.1 from p4', b: '198.51.100.0 from p4', c: '198.51.100.0 from p4' },
-    events: [lost('a', 'port TCP/80 is already in use on "198.51.100.0"'), given('a', '198.51.100.1')],
+    events: [lost('a', 'port TCP/80 is already in use on "198.51.100.0" by shop/b'), given('a', '198.51.100.1')],
   },
 ]
