@@ -119,6 +119,12 @@ describe('all manifests together', () => {
     ])
   })
 
+  test('a Namespace may be repeated, but not with other labels', () => {
+    const shop = (tier: string) => `{apiVersion: v1, kind: Namespace, metadata: {name: shop, labels: {tier: ${tier}}}}`
+    expect(folded({ 'a.yaml': shop('public'), 'b.yaml': shop('public') }).faults).toEqual([])
+    expect(folded({ 'a.yaml': shop('public'), 'b.yaml': shop('inner') }).faults).toMatchObject([{ fault: 'DuplicateObject' }])
+  })
+
   test('creation follows the order of paths and documents, unless the manifest has a time', () => {
     const stamped = serviceYaml('old', { metadata: 'creationTimestamp: "2020-01-01T00:00:00Z"' })
     const { services } = folded({ 'b.yaml': serviceYaml('c'), 'a.yaml': documents(stamped, serviceYaml('b'), serviceYaml('a')) })

@@ -55,11 +55,18 @@
 With BGP, lines that begin with `BGPPeer` say which sessions start, restart or end, which Services lose a router, and which routers need a new
 configuration. They do not change the exit code. The JSON has them under `bgp`, with the prefixes that each router gains and loses.
 
+An IP of another load balancer that enters a pool is `Silenced` for any reason that keeps Clarion from announcing it, even a lack of ready pods.
+
+The plan asks the speakers for their nodes' interfaces, which needs [port forwarding](../command-line.md#rights). Without that, it knows only the interfaces that
+answer for some IP today. It then fails with `InterfaceUnconfirmed` if an IP leaves all of those, so add a new interface first, and remove the old one in a second edit.
+
+A [hand-over of a reserved IP](../recipes.md#give-an-ingress-controller-a-fixed-ip) gets a line that names the Service to delete, and no warning. The JSON has it under `handOvers`.
+
 With `--strict`, warnings also cause exit code 1. Lines that begin with `Not checked:` never do. The plan has these limits:
 
 - It shows the state after all edits. A cluster gets them one by one, so `plan` also tries up to 200 other orders, and warns if one ends worse. If one ends in a hold, it exits with 1.
   If edited Services can prevent a hold by arriving first, it shows that order.
-- A Service that stays pending or unannounced does not count as affected. Clients can reach an unannounced Service if it shares the IP of an announced one,
+- A Service that stays pending, or unannounced in its pool, does not count as affected. Clients can reach an unannounced Service if it shares the IP of an announced one,
   and `plan` does not warn when the announced one gives up that IP.
 - After a confirmation, Services may get their new IPs in another order than the second table shows.
 - If the edit fulfils an older request, as by adding the pool that a Service names, that move causes exit code 1 too.
@@ -68,6 +75,7 @@ With `--strict`, warnings also cause exit code 1. Lines that begin with `Not che
 - If you edit only Services, a hold of other Services causes only a warning.
 - It assumes that a new Service has a ready pod on every node, and that the nodes' subnets are /24 and /64.
 - A manifest replaces its object, whereas `kubectl apply` keeps labels and annotations that were set in another way.
+- An object that your files have twice is a fault, except a Namespace with the same labels.
 - It does not check your RBAC permissions, missing namespaces or other webhooks. `kubectl apply --dry-run=server` does.
 - It checks BGPPeers only if you may list them, which the role `clarion-view` does not allow, and their passwords only if you may read those Secrets.
 - A file can have 16 MiB and 100,000 objects, and an object 64 levels and about 50,000 lines.

@@ -9,7 +9,7 @@ import type { Reason } from '@clarion/diagnosis'
 import { BITS, type Cidr, cidrContains, cidrOf, type Ip } from '@clarion/inet'
 import { BGP_KINDS } from '@clarion/kinds'
 import type { ComparisonOptions } from './comparison-options.ts'
-import { type Announced, type ConfigInForce, electorOn, findReportedOwner } from './elector.ts'
+import { type Announced, type ConfigInForce, electorOn, findReportedOwner, listReportedInterfaces } from './elector.ts'
 
 /** A Service's announcement before and after the change. A side is undefined if it lacks the Service or a valid configuration. */
 export type AnnouncedPair = readonly [was: Announced | undefined, will: Announced | undefined]
@@ -19,6 +19,17 @@ const BGP_REFUSED: Reason = {
   message: 'only BGP announces it, and Clarion would start without routes, because it refuses the BGP objects',
   remedy: 'fix the faults of the BGP objects before you move',
 }
+
+/** A typo in spec.interfaces is too common to assume that the new names exist, when the IP leaves all those that are known to. */
+const refuseUnconfirmed = (names: readonly string[]): Reason => ({
+  why: 'InterfaceUnconfirmed',
+  message: `the IP leaves ${[...new Set(names)].sort().join(', ')}, and no speaker has confirmed that its node has one of the new interfaces`,
+  remedy:
+    'plan with the permission to port-forward to the speakers, or add the new interface first and remove the old one afterwards',
+})
+
+/** Whether the Service's IP lies outside all pools, so that another load balancer may be serving it. */
+export const isOutsidePools = (announced: Announced | undefined): boolean => announced?.no?.why === 'IPNotAllowed'
 
 /** Predicts both announcements of each Service. `after` has the predicted addresses, and `before` is undefined with --offline. */
 export function compareAnnouncements(
@@ -34,17 +45,43 @@ export function compareAnnouncements(
   // A migration edits no object. Both sides use the predicted addresses, so that they differ only by the configuration in force.
   const clusterBefore = isMigration ? after : before
   const electBefore = clusterBefore && configBefore && electorOn(clusterBefore, configBefore, options)
-  const electAfter = configAfter && electorOn(after, configAfter, options)
+  const electAfter = configAfter && electorOn(withForeignEndpoints(before, after, options), configAfter, options)
   const pairs = new Map<ServiceKey, AnnouncedPair>()
   for (const key of after.services.keys()) {
     const was = before?.services.has(key) ? electBefore?.(key, findReportedOwner(before, key)) : undefined
     const keepsAddress = before?.services.get(key)?.ips[0] === after.services.get(key)?.ips[0]
     const will = electAfter?.(key, (keepsAddress && was?.node) || undefined)
-    // Invalid BGP objects are the cause of this. The elector would blame a missing advertisement or peer.
-    const migrationEndsRoutes = isMigration && was?.routed && will !== undefined && !isAnnounced(will)
-    pairs.set(key, [was, migrationEndsRoutes ? { ...will, no: BGP_REFUSED } : will])
+    const reported = keepsAddress ? listReportedInterfaces(after, key) : []
+    pairs.set(key, [was, will && { ...will, no: findRefusal(was, will, reported, isMigration) }])
   }
   return pairs
+}
+
+/** Adds the reasons that only a comparison of both sides shows. `reported` has the interfaces that answer for the same IP today. */
+function findRefusal(
+  was: Announced | undefined,
+  will: Announced,
+  reported: readonly string[],
+  isMigration: boolean,
+): Reason | null {
+  // Invalid BGP objects are the cause of this. The elector would blame a missing advertisement or peer.
+  if (isMigration && was?.routed && !isAnnounced(will)) return BGP_REFUSED
+  const mayGoDark = isAnnounced(will) && !will.routed && !will.isConfirmed && reported.length > 0
+  return mayGoDark ? refuseUnconfirmed(reported) : will.no
+}
+
+/**
+ * Keeps the plan from assuming pods for a Service that has its IP from another load balancer, and no EndpointSlice. That load balancer
+ * may serve it in another way, but the speakers would not announce it.
+ */
+function withForeignEndpoints(before: ClusterFacts | undefined, after: ClusterFacts, options: ComparisonOptions): ClusterFacts {
+  if (before === undefined || options.folder === null || options.unread.has('EndpointSlice')) return after
+  const config = readConfig(before.config, { nodes: before.nodes })
+  if ('faults' in config) return after
+  const foreign = [...before.services.values()].filter(
+    (service) => service.ips.length > 0 && service.allocatedFromPool === undefined && !poolOfAll(service, config.config.pools),
+  )
+  return { ...after, endpoints: new Map([...foreign.map(({ key }) => [key, []] as const), ...after.endpoints]) }
 }
 
 const isAnnounced = ({ no: refusal }: Announced): boolean => refusal === null

@@ -13,6 +13,8 @@ export interface ComparisonOptions extends ElectorOptions {
   readonly unread: ClusterConnection['unread']
   /** The speakers run with --bgp=false. */
   readonly isBgpOff?: boolean
+  /** The installation has neither speakers nor advertisements after the edit, so another program announces its IPs. */
+  readonly isLeftToOthers?: boolean
   /** The Secrets with BGP passwords before and after the edit, if any were read. */
   readonly passwords?: { readonly before: Passwords; readonly after: Passwords } | undefined
   /** Milliseconds since the epoch; the default is the present. */

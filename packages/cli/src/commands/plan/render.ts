@@ -68,6 +68,7 @@ function renderEffects(report: PlanReport, paint: Paint): string {
     ...(bgpFaults.length === 0 ? [] : ['The BGP objects would be refused, which affects no address:\n']),
     ...bgpFaults.map((fault) => `  ${paint.bad(fault)}\n`),
     report.bgp === undefined ? '' : renderBgpChanges(report.bgp),
+    ...(report.handOvers ?? []).map((text) => `${text}.\n`),
     ...warningLines,
     orderNote(report),
     ...report.unchecked.map((what) => `${paint.dim('Not checked:')} ${what}\n`),

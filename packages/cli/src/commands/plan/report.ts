@@ -18,6 +18,8 @@ export interface PlanReport {
   /** New validation errors of the BGP objects. Only those objects would be refused, and no Service's address depends on them. */
   readonly bgpFaults: readonly string[]
   readonly warnings: readonly string[]
+  /** Describes the hand-overs that wait for their next step. It is missing if there is none, and does not affect the exit code. */
+  readonly handOvers?: readonly string[]
   /** The affected Services: first those with a problem, then by name. */
   readonly changes: readonly ServiceChange[]
   /** The number of Services that are not affected. */
@@ -176,9 +178,10 @@ export interface ServiceChange {
  * - Held: it would lose an address, but keeps it until the operator confirms the mass release.
  * - Refused: it is new, and gets no address.
  * - Handed: another node announces its address.
+ * - Narrowed: its address leaves an interface, and stays on another.
  * - Widened: more interfaces or nodes may announce its address.
  * - Silenced: it keeps its address, but nobody announces that.
  */
-export type ChangeWord = 'Given' | 'Moved' | 'Lost' | 'Held' | 'Refused' | 'Handed' | 'Widened' | 'Silenced'
+export type ChangeWord = 'Given' | 'Moved' | 'Lost' | 'Held' | 'Refused' | 'Handed' | 'Narrowed' | 'Widened' | 'Silenced'
 
 export type Problem = 'LosesAddress' | 'GetsNoAddress' | 'NobodyAnnounces'

@@ -58,6 +58,8 @@ export interface ControllerProcess extends Process {
 
 export interface SpeakerProcess extends Process {
   answering(): ReturnType<SimSpeaker['answering']>
+  /** Returns the answer to `/state`, or undefined before the speaker has read the cluster. */
+  readState(): unknown
 }
 
 export interface ApiNode {
@@ -65,6 +67,8 @@ export interface ApiNode {
   readonly ip: Ip
   /** The node counts as dead while this port is cut. */
   readonly port: MemoryPort
+  /** The node's interfaces on further LANs. */
+  readonly morePorts?: readonly MemoryPort[]
 }
 
 export class SimApiCluster {
@@ -136,12 +140,16 @@ export class SimApiCluster {
     }
   }
 
-  startSpeaker({ name: node, ip, port }: ApiNode, args: readonly string[], gossips = true): SpeakerProcess {
+  startSpeaker({ name: node, ip, port, morePorts = [] }: ApiNode, args: readonly string[], gossips = true): SpeakerProcess {
     const name = `speaker-${node}`
     const host = this.#openHost(name)
     const commandLine = { node, ip, gossips, args: ['--pod-name', name, ...args] }
     const { cluster } = connectSpeaker(readSpeakerFlags(commandLine), host)
-    const sockets = { host: memoryHost([port]), transport: memoryTransport(this.#gossip), router: this.#dialFrom(ip) }
+    const sockets = {
+      host: memoryHost([port, ...morePorts]),
+      transport: memoryTransport(this.#gossip),
+      router: this.#dialFrom(ip),
+    }
     let speaker: SimSpeaker | undefined
     let isKilled = false
     void cluster.synced.then(async () => {
@@ -153,6 +161,7 @@ export class SimApiCluster {
       name,
       isCurrent: () => speaker !== undefined && staleKinds(cluster).length === 0,
       answering: () => speaker?.answering() ?? new Map(),
+      readState: () => speaker?.state.speaker(),
       kill: () => {
         isKilled = true
         speaker?.kill()
