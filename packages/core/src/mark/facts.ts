@@ -19,8 +19,8 @@ export interface MarkingFacts {
 export interface ApplicationService {
   readonly isClusterIp: boolean
   /**
-   * Any ready pod can serve any client. That is not so if the Service is headless, publishes unready addresses, or has
-   * internalTrafficPolicy Local: its clients then need one certain pod, and a wrong mark could take it from them.
+   * Any ready pod can serve any client. That is not so if the Service is headless, publishes unready addresses, or has the internal
+   * or external traffic policy Local: its clients then need one certain pod, and a wrong mark could take it from them.
    */
   readonly hasInterchangeablePods: boolean
 }

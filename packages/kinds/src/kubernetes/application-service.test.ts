@@ -8,6 +8,9 @@ test.each([
   [{ clusterIP: 'None' }, true, false],
   [{ publishNotReadyAddresses: true }, true, false],
   [{ type: 'LoadBalancer', internalTrafficPolicy: 'Local' }, false, false],
+  [{ type: 'LoadBalancer', externalTrafficPolicy: 'Cluster' }, false, true],
+  [{ type: 'LoadBalancer', externalTrafficPolicy: 'Local' }, false, false],
+  [{ type: 'NodePort', externalTrafficPolicy: 'Local' }, false, false],
 ])('a Service with %j', (spec, isClusterIp, hasInterchangeablePods) => {
   expect(readApplicationService({ spec })).toEqual({ view: { isClusterIp, hasInterchangeablePods } })
 })

@@ -7,6 +7,7 @@ const applicationServiceSchema = z.object({
     clusterIP: z.string().optional(),
     publishNotReadyAddresses: z.boolean().default(false),
     internalTrafficPolicy: z.string().optional(),
+    externalTrafficPolicy: z.string().optional(),
   }),
 })
 
@@ -14,7 +15,8 @@ const applicationServiceSchema = z.object({
 export function readApplicationService(object: unknown): { readonly view: ApplicationService } | { readonly invalid: string } {
   const { data, error } = applicationServiceSchema.safeParse(object)
   if (data === undefined) return { invalid: z.prettifyError(error) }
-  const { type, clusterIP, publishNotReadyAddresses, internalTrafficPolicy } = data.spec
-  const picksItsPods = clusterIP === 'None' || publishNotReadyAddresses || internalTrafficPolicy === 'Local'
+  const { type, clusterIP, publishNotReadyAddresses, internalTrafficPolicy, externalTrafficPolicy } = data.spec
+  const isLocal = internalTrafficPolicy === 'Local' || externalTrafficPolicy === 'Local'
+  const picksItsPods = clusterIP === 'None' || publishNotReadyAddresses || isLocal
   return { view: { isClusterIp: type === 'ClusterIP', hasInterchangeablePods: !picksItsPods } }
 }
