@@ -29,6 +29,8 @@ const DEATH = {
   outcome: DONE,
 }
 
+const N4_DEAD: Partial<typeof DEATH> = { reports: { n1: ['n4'], n2: ['n4'] }, answers: { n4: 'silent' } }
+
 function factsOf({ reports, unready, leaving, speakers, notReady, inRepair, isStale, podsPerNode }: typeof DEATH): MarkingFacts {
   const backends = NODES.flatMap((node) =>
     Array.from({ length: node === 'n3' ? podsPerNode : 1 }, (_, i) => ({
@@ -234,6 +236,21 @@ test('a node gets at most 500 writes in ten minutes', async () => {
   expect(new Set(seen.reasons)).toEqual(new Set(['WriteFailed', 'TooManyWrites']))
   expect(await play(540_000, { outcome: DONE })).toEqual([])
   expect(await play(3_000)).toHaveLength(110)
+})
+
+test('a marked pod is no remaining endpoint while its EndpointSlice lags, for at most 30 s', async () => {
+  const { play } = await begin()
+  expect(await play(1_100, { unready: ['n1', 'n2', 'n5', 'n6'] })).toEqual(['n3'])
+  expect(await play(28_000, N4_DEAD)).toEqual([])
+  expect(await play(4_000)).toEqual(['n4'])
+})
+
+test('a marked pod is a remaining endpoint again once it has left its EndpointSlice and returned', async () => {
+  const { play } = await begin()
+  const unready = ['n1', 'n2', 'n5', 'n6']
+  expect(await play(1_100, { unready })).toEqual(['n3'])
+  await play(1_000, { reports: {}, unready: [...unready, 'n3'] })
+  expect(await play(1_100, { ...N4_DEAD, unready })).toEqual(['n4'])
 })
 
 test('a failed write is repeated after the next probes', async () => {
