@@ -32,10 +32,10 @@ export class AnnouncingConfig {
   #lastValid: Configuration | undefined
   #lastValidBgp: BgpObjects | undefined
 
-  constructor(cluster: Cluster, clock: Clock) {
+  constructor(cluster: Cluster, lbClass: string | undefined, clock: Clock) {
     this.#cluster = cluster
     this.#formerPools = new FormerPools(cluster.facts)
-    this.#keeper = createConfigKeeper(cluster, clock, () => this.#validate({ hasNewObjects: this.#keeper.update() }))
+    this.#keeper = createConfigKeeper(cluster, lbClass, clock, () => this.#validate({ hasNewObjects: this.#keeper.update() }))
   }
 
   /** Adds a listener, and calls it at once. */

@@ -19,5 +19,10 @@ export interface Signs {
   /** Monotonic time in milliseconds. */
   readonly now: number
   /** Deleted objects stay in force only while the addresses of these Services depend on them. */
-  readonly services: ReadonlyMap<ServiceKey, Pick<ServiceView, 'ips' | 'allocatedFromPool'>>
+  readonly services: ReadonlyMap<
+    ServiceKey,
+    Pick<ServiceView, 'ips' | 'allocatedFromPool'> & Partial<Pick<ServiceView, 'loadBalancerClass'>>
+  >
+  /** The flag --lb-class. Undefined selects the Services without a class. */
+  readonly lbClass?: string | undefined
 }

@@ -25,7 +25,7 @@ export interface ConfigKeeper {
 }
 
 /** `onDue` is called when a deadline of the kept configuration passes. The caller must then call `update`. */
-export function createConfigKeeper(cluster: Cluster, clock: Clock, onDue: () => void): ConfigKeeper {
+export function createConfigKeeper(cluster: Cluster, lbClass: string | undefined, clock: Clock, onDue: () => void): ConfigKeeper {
   let inForce = NOTHING_KEPT
   let cancelTimer = () => {}
 
@@ -42,6 +42,7 @@ export function createConfigKeeper(cluster: Cluster, clock: Clock, onDue: () => 
       stale: new Set(stale.map(({ kind }) => kind)),
       now,
       services: cluster.facts.services,
+      lbClass,
     })
     cancelTimer()
     // A delayed deletion may take effect at each of these times: that of all L2Advertisements (`openUntil`), of some of them

@@ -99,6 +99,15 @@ describe('objects that are deleted together with a pool', () => {
     expect(at(1e7, site([other], false))).toEqual([1, 0])
   })
 
+  test('do not stay for a Service of another installation', () => {
+    const foreign = { ips: [ip('203.0.113.1')], allocatedFromPool: 'theirs', loadBalancerClass: 'other' }
+    const inUse = new Map([['shop/web', foreign]])
+    const at = followSite()
+    at(0, site([web, other], true), inUse)
+    at(1, site([other], false), inUse)
+    expect(at(1 + DELIBERATE_MS, site([other], false), inUse)).toEqual([0, 0])
+  })
+
   test('stay in a new process', () => {
     const at = followSite({ ...NOTHING_KEPT, objects: site([web], true) })
     expect([at(0, site([], false)), at(1e7, site([], false))].flat()).toEqual([1, 1, 1, 1])
