@@ -116,7 +116,7 @@ const SPARED: Readonly<Record<Spared, string>> = {
   LastEndpoint: 'Some Service would lose its last ready endpoint. This spares the primary of a database.',
   NamespaceNotListed: 'The pod is outside `markPodsOfLostNodes.namespaces`.',
   UnsuitableService:
-    'The pod is behind none of Clarion’s Services, and one of its Services is headless, publishes unready addresses, or has `internalTrafficPolicy: Local`.',
+    'The pod is behind none of Clarion’s Services, and one of its Services is headless, publishes unready addresses, or has the internal or external traffic policy `Local`.',
   TooManyWrites: 'The controller has tried 500 marks for this node within ten minutes.',
   WorkloadUpdating: 'The pod’s DaemonSet or StatefulSet is in a rolling update, in which Kubernetes could delete a marked pod.',
   WorkloadsUnread: 'The controller could not list the DaemonSets and StatefulSets of the pod’s namespace. It tries again.',
