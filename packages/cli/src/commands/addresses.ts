@@ -92,7 +92,7 @@ function noteAvailable({ view, counts, available }: PoolPlan): readonly string[]
 export function listOffered(
   stretches: readonly PlannedAddress[],
   { index, plan }: Pick<PoolSurvey, 'index' | 'plan'>,
-  { pools, serviceNamespace, state }: AddressFilter,
+  { pools, serviceNamespace }: AddressFilter,
   labels: ReadonlyMap<string, string>,
 ): readonly PlannedAddress[] {
   const ownReservations = index.constraints.reserved
@@ -112,9 +112,7 @@ export function listOffered(
     .flatMap((name) => plan.pools.filter((pool) => pool.view.name === name && admits(pool)))
     .map(listAvailable)
   // All pools are tried before any gives an address that another machine may have.
-  return (['ordinary', 'probablyTaken', 'declined'] as const)
-    .flatMap((kind) => offers.flatMap((offer) => offer[kind]))
-    .filter(({ stretch }) => state === undefined || stretch.state === state)
+  return (['ordinary', 'probablyTaken', 'declined'] as const).flatMap((kind) => offers.flatMap((offer) => offer[kind]))
 }
 
 /** Lists the available addresses of a pool. Among those in cooldown, the one that was released first comes first. */
