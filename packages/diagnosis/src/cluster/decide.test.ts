@@ -19,7 +19,8 @@ test.each([
 
 test('while an object is unreadable no address is taken away, as by the controller', async () => {
   const { facts } = await testCluster(poolYaml('lan', '192.0.2.128/31') + serviceYaml('web', { ip: '192.0.2.200' }))
-  const decisionOn = (complete: boolean) => decideAll({ ...facts, complete }, undefined, { now: 0 }).decisions.get('shop/web')
+  const now = Date.parse('2026-01-01T00:00:00Z') // The Service is young, so no hold applies.
+  const decisionOn = (complete: boolean) => decideAll({ ...facts, complete }, undefined, { now }).decisions.get('shop/web')
   expect(decisionOn(true)).toMatchObject({ decision: 'Granted', lost: { why: 'OutsideEveryPool' } })
   expect(decisionOn(false)).toMatchObject({ decision: 'Refused', refusal: { why: 'FactsIncomplete' }, ips: ['192.0.2.200'] })
 })
