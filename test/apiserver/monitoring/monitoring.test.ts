@@ -7,7 +7,7 @@ import { isDeepStrictEqual } from 'node:util'
 import { whyNoRouter } from '@clarion/lab/bgp/routers'
 import { epoch } from '@clarion/lab/instruments/epoch'
 import { getHttp, watchArp } from '@clarion/lab/instruments/instruments'
-import { judge, type Program } from '@clarion/lab/machine/processes'
+import { nodeProgram, type Program, start } from '@clarion/lab/machine/processes'
 import { whyNoLan } from '@clarion/lab/network/lane'
 import { buildLan, type Host, type Lan } from '@clarion/lab/network/topology'
 import { textAt } from '../../../packages/kinds/src/plain.ts'
@@ -147,11 +147,11 @@ describe('a real Prometheus', {
 
   test('the alerts name the namespace and the node', async () => {
     const read = async (expr: string, label: string) => (await prometheus.query(expr)).map(({ metric }) => metric[label]).sort()
-    assert.deepEqual(await read('ALERTS{alertname=~"ClarionService.*"}', 'service_namespace'), ['default', 'default'])
-    assert.deepEqual(await read('clarion_build_info', 'node'), ['n1', 'n2', undefined])
+    await soon('namespaces', () => read('ALERTS{alertname=~"ClarionService.*"}', 'service_namespace'), ['default', 'default'])
+    await soon('nodes', () => read('clarion_build_info', 'node'), ['n1', 'n2', undefined])
   })
 
-  test('each command in the text of an alert runs as printed', () => {
+  test('each command in the text of an alert runs as printed', async () => {
     const here = { service_namespace: 'default', pool: 'web', name: 'tor', node: 'n1' }
     const commands = alertRules().flatMap((rule) => {
       const labels = Object.keys(CASES.find(({ alert }) => alert === rule.alert)?.labels ?? {})
@@ -162,14 +162,16 @@ describe('a real Prometheus', {
     })
     const [home] = lan.others
     assert.ok(home !== undefined && commands.length > 12)
-    const env = [`KUBECONFIG=${stage.lane.server.kubeconfig('admin')}`, `KUBECACHEDIR=${stage.lane.server.folder}`]
+    const env = { KUBECONFIG: stage.lane.server.kubeconfig('admin'), KUBECACHEDIR: stage.lane.server.folder }
     for (const command of new Set(commands)) {
       const [name, ...words] = command.split(' ')
-      const path = name === 'clarion' ? [process.execPath, CLARION] : [toolPath('kubectl')]
-      const { code, output } = judge(home, 'env', [...env, ...path, ...words])
+      const run = name === 'clarion' ? nodeProgram(CLARION, words) : { command: toolPath('kubectl'), args: words }
+      const { ended, log, complaints } = start({ name: command, host: home, env, ...run }, stage.lifetime)
+      const how = await ended
+      const output = [...log.lines, ...complaints.lines].map(({ text }) => text).join('\n')
       // doctor exits with 1, because two Services here have a problem.
-      assert.equal(code, words[0] === 'doctor' ? 1 : 0, `${command}: ${output}`)
-      if (words[0] === 'doctor') assert.match(output, /out-of-reach[\s\S]*unseen|unseen[\s\S]*out-of-reach/, command)
+      assert.equal(how, `ended with code ${words[0] === 'doctor' ? 1 : 0}`, `${command}: ${output}`)
+      if (words[0] === 'doctor') assert.match(output, /out-of-reach[\s\S]*unseen|unseen[\s\S]*out-of-reach/)
     }
   })
 
