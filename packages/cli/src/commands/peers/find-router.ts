@@ -1,6 +1,5 @@
 import type { ClusterFacts } from '@clarion/cluster'
 import {
-  type BgpConfig,
   type BgpPeerView,
   type Configuration,
   familyOfPeer,
@@ -10,7 +9,6 @@ import {
   NO_BGP,
   type NodeView,
   nameNodes,
-  type PoolView,
   readConfig,
 } from '@clarion/core'
 import { type ClusterConnection, refuseUnknownPeers } from '@clarion/diagnosis'
@@ -42,18 +40,17 @@ export function findRouter({ facts, unread }: ClusterConnection, names: readonly
 /** Describes the router of these peers. `idlePeers` are those that get no routes. */
 export function describeRouter(
   peers: readonly BgpPeerView[],
-  { pools, bgp = NO_BGP }: Configuration,
+  config: Configuration,
   facts: RouterFacts,
   idlePeers: readonly BgpPeerView[] = [],
 ): Router {
-  const advertisements = bgp.advertisements.filter((advertisement) => peers.some((peer) => isForPeer(advertisement, peer)))
   const sessions = peers.map((peer) => ({
     peer,
-    bfd: bgp.bfdProfiles.find(({ name }) => name === peer.bfdProfile),
+    bfd: config.bgp?.bfdProfiles.find(({ name }) => name === peer.bfdProfile),
     nodes: findNeighbors(peer, facts),
     lacksRoutes: idlePeers.includes(peer),
   }))
-  return { sessions, prefixes: listPrefixes(pools, advertisements) }
+  return { sessions, prefixes: listPrefixes(peers, config) }
 }
 
 /** Refuses peers that have two addresses of one family. One IPv4 and one IPv6 address may belong to the same router. */
@@ -66,10 +63,11 @@ function refuseSeveralRouters(peers: readonly BgpPeerView[]): void {
 }
 
 /**
- * Lists the CIDRs of the advertised pools. A CIDR at the edge of a range can be narrower than the aggregated route, which the
+ * Lists the CIDRs of the pools that these peers get. A CIDR at the edge of a range can be narrower than the aggregated route, which the
  * router must accept too, so each CIDR is widened to the aggregation length.
  */
-function listPrefixes(pools: readonly PoolView[], advertisements: BgpConfig['advertisements']): readonly Cidr[] {
+export function listPrefixes(peers: readonly BgpPeerView[], { pools, bgp = NO_BGP }: Configuration): readonly Cidr[] {
+  const advertisements = bgp.advertisements.filter((advertisement) => peers.some((peer) => isForPeer(advertisement, peer)))
   const prefixes = advertisements.flatMap(({ pools: poolNames, aggregationLength: ipv4, aggregationLengthV6: ipv6 }) =>
     pools
       .flatMap(({ name, cidrs }) => (poolNames.has(name) ? cidrs : []))

@@ -1,5 +1,4 @@
 /** Says what an edit does to the BGP sessions, to the routes that each router gets, and to the configuration that each router needs. */
-import { isDeepStrictEqual } from 'node:util'
 import type { ClusterFacts } from '@clarion/cluster'
 import { findIdlePeers, readConfig } from '@clarion/core'
 import { checkableConfig, describeIdlePeers, IDLE_PEER_REMEDY, nameSome } from '@clarion/diagnosis'
@@ -10,7 +9,7 @@ import { checkPasswords } from './passwords.ts'
 import { compareRouters } from './routers.ts'
 import { compareRoutes } from './routes.ts'
 import { compareSessions } from './sessions.ts'
-import { namesOf, type Passwords, type Side } from './side.ts'
+import { findEditedRouters, namesOf, type Passwords, type Side, withRouters } from './side.ts'
 
 export interface BgpComparison {
   readonly bgp?: BgpChanges
@@ -60,11 +59,11 @@ function compareSides(before: Side | undefined, after: Side): BgpComparison {
   ]
   if (before === undefined || after.nodes.size === 0) return { warnings, unchecked: [ALL_UNCHECKED, ...passwords.unchecked] }
 
-  const hasSameSetUp = (['config', 'nodes', 'passwords'] as const).every((part) => isDeepStrictEqual(before[part], after[part]))
+  const edited = findEditedRouters(before, after)
   const bgp = {
-    sessions: hasSameSetUp ? [] : compareSessions(before, after),
+    sessions: compareSessions(withRouters(before, edited), withRouters(after, edited)),
     routes: compareRoutes(before, after),
-    routers: hasSameSetUp ? [] : compareRouters(before, after),
+    routers: compareRouters(before, after, edited),
   }
   return { bgp, warnings, unchecked: [...listUnchecked(bgp), ...passwords.unchecked] }
 }

@@ -1,45 +1,49 @@
 /** Predicts which routes each router gains and loses by an edit, and which Services lose a router. Every session is assumed to be up. */
-import { createWantedRoutes, routerOf, type ServiceKey } from '@clarion/core'
+import { createWantedRoutes, routerOf, type SentRoute } from '@clarion/core'
 import type { RouteChange } from '../report.ts'
 import { groupByRouter, namesOf, type Side } from './side.ts'
 
-interface RouterTable {
-  readonly prefixes: Set<string>
-  readonly services: Set<ServiceKey>
-}
+type Routes = readonly Pick<SentRoute, 'prefix' | 'service'>[]
+type TableChange = Omit<RouteChange, 'peers'>
 
-const emptyTable = (): RouterTable => ({ prefixes: new Set(), services: new Set() })
-
-const listOnlyIn = (some: ReadonlySet<string>, others: ReadonlySet<string>): readonly string[] =>
-  [...some].filter((entry) => !others.has(entry)).sort()
+const NO_ROUTES: Routes = []
 
 export function compareRoutes(before: Side, after: Side): readonly RouteChange[] {
   const [was, will] = [listRouterTables(before), listRouterTables(after)]
+  // Routers that get the same routes share one list, so most pairs of lists have been compared already.
+  const known = new Map<Routes, Map<Routes, TableChange>>()
+  const compareOnce = (former: Routes, next: Routes): TableChange => {
+    const byNext = known.get(former) ?? new Map<Routes, TableChange>()
+    const change = byNext.get(next) ?? compareTables(former, next)
+    known.set(former, byNext.set(next, change))
+    return change
+  }
   return [...new Map([...groupByRouter(before), ...groupByRouter(after)])].flatMap(([router, peers]) => {
-    const [former, next] = [was.get(router) ?? emptyTable(), will.get(router) ?? emptyTable()]
-    const added = listOnlyIn(next.prefixes, former.prefixes)
-    const withdrawn = listOnlyIn(former.prefixes, next.prefixes)
-    const lostServices = listOnlyIn(former.services, next.services)
-    return added.length + withdrawn.length + lostServices.length === 0
-      ? []
-      : { peers: namesOf(peers), added, withdrawn, lostServices }
+    const change = compareOnce(was.get(router) ?? NO_ROUTES, will.get(router) ?? NO_ROUTES)
+    return Object.values(change).every(({ length }) => length === 0) ? [] : { peers: namesOf(peers), ...change }
   })
 }
 
-/** Returns what each router gets from any node, by `routerOf`. */
-function listRouterTables(side: Side): ReadonlyMap<string, RouterTable> {
-  const routerByPeer = new Map(side.config.bgp?.peers.map((peer) => [peer.name, routerOf(peer)]))
-  const tables = new Map(Array.from(routerByPeer.values(), (router) => [router, emptyTable()]))
-  if (tables.size === 0) return tables
-  const wanted = new Set(side.nodes.values().flatMap(createWantedRoutes(side)))
-  for (const { service, offers } of wanted) {
-    for (const { prefix, peers } of offers) {
-      for (const peer of peers) {
-        const table = tables.get(routerByPeer.get(peer) ?? '')
-        table?.prefixes.add(prefix)
-        table?.services.add(service)
-      }
-    }
+function compareTables(former: Routes, next: Routes): TableChange {
+  const listOnlyIn = (some: Routes, others: Routes, field: 'prefix' | 'service'): readonly string[] =>
+    [...new Set(some.map((route) => route[field])).difference(new Set(others.map((route) => route[field])))].sort()
+  return {
+    added: listOnlyIn(next, former, 'prefix'),
+    withdrawn: listOnlyIn(former, next, 'prefix'),
+    lostServices: listOnlyIn(former, next, 'service'),
   }
-  return tables
+}
+
+/** Returns what each router gets from any node, by `routerOf`. */
+function listRouterTables(side: Side): ReadonlyMap<string, Routes> {
+  const routerByPeer = new Map(side.config.bgp?.peers.map((peer) => [peer.name, routerOf(peer)]))
+  if (routerByPeer.size === 0) return new Map()
+  const sessions = side.nodes.values().flatMap(createWantedRoutes(side))
+  const byRouter = Map.groupBy(sessions, ([peer]) => routerByPeer.get(peer) ?? '')
+  return new Map(
+    Array.from(byRouter, ([router, ofRouter]) => {
+      const [first = NO_ROUTES, ...others] = new Set<Routes>(ofRouter.map(([, routes]) => routes))
+      return [router, others.length === 0 ? first : [first, ...others].flat()]
+    }),
+  )
 }

@@ -1,6 +1,7 @@
 /** The BGP part of a cluster before or after an edit, arranged by router, because a BGPPeer's name does not matter to a session. */
+import { isDeepStrictEqual } from 'node:util'
 import type { ClusterFacts } from '@clarion/cluster'
-import { type AnnounceFacts, type BgpPeerView, matchesAny, routerOf } from '@clarion/core'
+import { type AnnounceFacts, type BgpPeerView, matchesAny, NO_BGP, routerOf } from '@clarion/core'
 
 /** The Secrets with BGP passwords, by name. A Secret that is not listed does not exist. */
 export type Passwords = NonNullable<ClusterFacts['passwords']>
@@ -30,6 +31,21 @@ export function listWantedSessions({ config, nodes }: Side): ReadonlyMap<string,
 /** Groups the peers by `routerOf`. A router has several if each is for other nodes. */
 export const groupByRouter = ({ config }: Side): ReadonlyMap<string, readonly BgpPeerView[]> =>
   Map.groupBy(config.bgp?.peers ?? [], routerOf)
+
+/** Returns the routers whose sessions may differ. Most edits touch one peer, and the others need no closer look. */
+export function findEditedRouters(before: Side, after: Side): ReadonlySet<string> {
+  const [was, will] = [groupByRouter(before), groupByRouter(after)]
+  const sharedBy = ({ nodes, passwords, config }: Side): unknown => [nodes, passwords, config.bgp?.bfdProfiles]
+  const affectsAll = !isDeepStrictEqual(sharedBy(before), sharedBy(after))
+  const routers = [...was.keys(), ...will.keys()]
+  return new Set(affectsAll ? routers : routers.filter((router) => !isDeepStrictEqual(was.get(router), will.get(router))))
+}
+
+/** Leaves out the peers of all other routers. */
+export function withRouters(side: Side, routers: ReadonlySet<string>): Side {
+  const { bgp = NO_BGP } = side.config
+  return { ...side, config: { ...side.config, bgp: { ...bgp, peers: bgp.peers.filter((peer) => routers.has(routerOf(peer))) } } }
+}
 
 export const namesOf = (peers: readonly BgpPeerView[]): readonly string[] => peers.map(({ name }) => name)
 
