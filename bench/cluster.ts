@@ -7,7 +7,8 @@
  *
  * `--shapes [--nodes 3,100,500,1000] [--metallb] [--released]` measures the cost at rest and with many nodes instead. `--released` adds the last release.
  * `--edits [--services 1000] [--rounds 3] [--beside COMMIT]` measures only a restart, an edit of the pool and a change of leader, by
- * default beside the last release. `--commands` takes the same options, and times each command of `clarion` instead.
+ * default beside the last release. `--commands` takes the same options, and times each command of `clarion` instead,
+ * or with `--peers 300` those about BGP.
  */
 
 import { earlierRelease } from '@clarion/lab/cluster/release'

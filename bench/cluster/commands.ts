@@ -6,8 +6,9 @@ import { join } from 'node:path'
 import { earlierRelease } from '@clarion/lab/cluster/release'
 import { summarize } from '@clarion/lab/judges/measure'
 import { runIp } from '../../test/lan/link/cable.ts'
-import { readOptions } from './options.ts'
+import { type Options, readOptions } from './options.ts'
 import { quiet } from './requests.ts'
+import { createRoutedNodes, peerOfNode } from './routed-nodes.ts'
 import { BENCH_NAMESPACE, BENCH_POOL, createServices, NODE } from './services.ts'
 import { openSetting, SYSTEM, stop } from './setting.ts'
 import { table } from './table.ts'
@@ -38,6 +39,7 @@ const COMMANDS = [
   'leave',
   'diagnose',
 ]
+const BGP_COMMANDS = ['peers', 'plan -f pool.json', 'plan -f peer.json']
 
 interface Usage {
   readonly seconds: number
@@ -68,7 +70,7 @@ function describeMedians(samples: readonly Usage[]): readonly string[] {
   return [median('seconds').toFixed(2), median('cpuSeconds').toFixed(2), median('mib').toFixed(0)]
 }
 
-async function measureAt(services: number, rounds: number, beside: string): Promise<string> {
+async function measureAt(services: number, { rounds, beside, peers }: Options): Promise<string> {
   const setting = await openSetting({ metallb: false })
   try {
     await createServices(setting.admin, services)
@@ -76,11 +78,13 @@ async function measureAt(services: number, rounds: number, beside: string): Prom
     await setting.watch.until('all Services have addresses', () => setting.watch.since.size === services, WITHIN_MS)
     await quiet(setting.server, 'controller')
     await stop(controller)
+    await createRoutedNodes(setting.admin, peers)
     const { dist } = setting
+    writeFileSync(join(dist, 'peer.json'), JSON.stringify(peerOfNode(0, 64_513)))
     writeFileSync(join(dist, 'pool.json'), JSON.stringify(LARGER_POOL))
     const kubeconfig = setting.server.kubeconfig('admin')
-    const rows = [[`medians with ${services} Services`, 's', 'CPU s', 'peak MiB', `${beside}: s`, 'CPU s', 'peak MiB']]
-    for (const command of COMMANDS) {
+    const rows = [[`medians with ${services} Services${peers === 0 ? '' : ` and ${peers} peers`}`, 's', 'CPU s', 'peak MiB', `${beside}: s`, 'CPU s', 'peak MiB']]
+    for (const command of peers === 0 ? COMMANDS : BGP_COMMANDS) {
       const [ours, released]: [Usage[], Usage[]] = [[], []]
       for (let round = 0; round < rounds; round++) {
         released.push(await runCommand(command, earlierRelease(console.error, beside).dist, dist, kubeconfig))
@@ -94,6 +98,6 @@ async function measureAt(services: number, rounds: number, beside: string): Prom
   }
 }
 
-const { services, rounds, beside } = readOptions(process.argv.slice(2))
+const options = readOptions(process.argv.slice(2))
 runIp('link set lo up')
-for (const size of new Set([FEW_SERVICES, services])) console.log(`${await measureAt(size, rounds, beside)}\n`)
+for (const size of new Set([FEW_SERVICES, options.services])) console.log(`${await measureAt(size, options)}\n`)

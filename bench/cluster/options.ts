@@ -13,6 +13,8 @@ export interface Options {
   readonly edits: boolean
   /** Measures only the commands of `clarion`, beside an earlier release. */
   readonly commands: boolean
+  /** With `commands`, the number of nodes with a BGPPeer each. Only the commands about BGP are then measured. */
+  readonly peers: number
   /** The commit of the release that `edits` and `commands` compare with. */
   readonly beside: string
   /** Measures the cost in clusters of these sizes, in place of many Services. */
@@ -30,6 +32,7 @@ export function readOptions(argv: readonly string[]): Options {
     'only-failures': { type: 'boolean' },
     edits: { type: 'boolean' },
     commands: { type: 'boolean' },
+    peers: { type: 'string' },
     beside: { type: 'string' },
     shapes: { type: 'boolean' },
     nodes: { type: 'string' },
@@ -44,6 +47,7 @@ export function readOptions(argv: readonly string[]): Options {
     onlyFailures: values['only-failures'] ?? false,
     edits: values.edits ?? false,
     commands: values.commands ?? false,
+    peers: values.peers === undefined ? 0 : atLeastOne('peers', values.peers),
     beside: values.beside ?? RELEASED,
     shapes: values.shapes ?? false,
     nodes: (values.nodes ?? '3,100,500,1000')
