@@ -83,7 +83,17 @@ async function measureAt(services: number, { rounds, beside, peers }: Options): 
     writeFileSync(join(dist, 'peer.json'), JSON.stringify(peerOfNode(0, 64_513)))
     writeFileSync(join(dist, 'pool.json'), JSON.stringify(LARGER_POOL))
     const kubeconfig = setting.server.kubeconfig('admin')
-    const rows = [[`medians with ${services} Services${peers === 0 ? '' : ` and ${peers} peers`}`, 's', 'CPU s', 'peak MiB', `${beside}: s`, 'CPU s', 'peak MiB']]
+    const rows = [
+      [
+        `medians with ${services} Services${peers === 0 ? '' : ` and ${peers} peers`}`,
+        's',
+        'CPU s',
+        'peak MiB',
+        `${beside}: s`,
+        'CPU s',
+        'peak MiB',
+      ],
+    ]
     for (const command of peers === 0 ? COMMANDS : BGP_COMMANDS) {
       const [ours, released]: [Usage[], Usage[]] = [[], []]
       for (let round = 0; round < rounds; round++) {

@@ -10,7 +10,9 @@ const PEER = `---
 const notesOf = async (...cluster: Parameters<typeof testCluster>) => peerReports(await testCluster(...cluster), [], AT).notes
 
 test('a note says that sessions without an advertisement carry no routes', async () => {
-  expect(await notesOf(nodeYaml('n1') + PEER)).toEqual([expect.stringMatching(/^no BGPAdvertisement gives BGPPeer router a route\. Fix: /)])
+  expect(await notesOf(nodeYaml('n1') + PEER)).toEqual([
+    expect.stringMatching(/^no BGPAdvertisement gives BGPPeer router a route\. Fix: /),
+  ])
 })
 
 test('a note says that the configuration is refused', async () => {

@@ -30,9 +30,12 @@ const OPTIONS = {
   unread: new Map(),
 }
 
-async function planned(edit: string, { live = LIVE, before = new Map() as Passwords, written = new Map() as Passwords } = {}) {
+async function planned(
+  edit: string,
+  { live = LIVE, before = new Map() as Passwords, written = new Map() as Passwords, objects = [] as object[] } = {},
+) {
   const [cluster, manifests] = await Promise.all([testCluster(live), testCluster(edit)])
-  const passwords = { before, after: applyPasswords(before, written) }
+  const passwords = applyPasswords(before, written, objects)
   const report = compareClusters(cluster.facts, overlay(cluster.facts, manifests.facts, false), { ...OPTIONS, passwords })
   return { ...report, text: report.bgp === undefined ? '' : renderBgpChanges(report.bgp) }
 }
@@ -90,6 +93,18 @@ describe('the Secret of a peer', () => {
     const report = await planned('', { live, before: OLD, written: secret({ password: 'sesame' }) })
     expect(report.bgp?.sessions).toMatchObject([{ change: 'Restarts', fields: ['password'] }])
     expect(JSON.stringify(report)).not.toContain('sesame')
+  })
+
+  test.each([
+    [{ kind: 'SealedSecret', metadata: { name: 'tor' } }, new Map()],
+    [{ kind: 'ExternalSecret', metadata: { name: 'other' }, spec: { target: { name: 'tor' } } }, new Map()],
+    [{ kind: 'Secret', metadata: { name: 'tor' }, sops: {} }, secret({ password: 'ENC[…]' })],
+    [{ kind: 'Secret', metadata: { name: 'tor' }, sops: {} }, secret({ fault: 'SecretInvalid', lacks: 'type' })],
+  ])('is not checked if Git has it encrypted, whether it exists already or not: %#', async (object, written) => {
+    for (const before of [new Map(), OLD]) {
+      const report = await planned('', { live, before, written, objects: [object] })
+      expect(report).toMatchObject({ text: '', warnings: [], unchecked: [expect.stringContaining('Secret tor')] })
+    }
   })
 
   test('counts as unchanged, and as not checked, if it may not be read', async () => {

@@ -1,6 +1,6 @@
 /** Reads and checks the Secrets that BGPPeers name. A running speaker keeps its last password, so a bad one shows only at the next update. */
 import { type ClusterConnection, mapInBatches, nameSome } from '@clarion/diagnosis'
-import { type PasswordRead, pathOf, readPassword, textAt } from '@clarion/kinds'
+import { at, type PasswordRead, pathOf, readPassword, textAt } from '@clarion/kinds'
 import type { Passwords, Side } from './side.ts'
 
 const NOT_READ: PasswordRead = { fault: 'SecretNotRead' }
@@ -21,11 +21,30 @@ export async function readPasswords(
   return new Map((await mapInBatches([...names], read)).flat())
 }
 
-/** Applies the manifests' Secrets. One that could not be read in the cluster stays unknown, or each plan would take it for changed. */
-export function applyPasswords(cluster: Passwords, manifests: Passwords = new Map()): Passwords {
+/**
+ * Returns the Secrets before and after the edit. `written` are those among the `manifests`. A Secret that could not be read in the cluster,
+ * or that the manifests have only in encrypted form, is unknown on both sides, or each plan would take it for changed.
+ */
+export function applyPasswords(
+  cluster: Passwords,
+  written: Passwords | undefined,
+  manifests: readonly unknown[],
+): { readonly before: Passwords; readonly after: Passwords } {
+  const encrypted = new Set(manifests.flatMap((object) => nameEncryptedSecret(object) ?? []))
+  const before = new Map([...cluster, ...Array.from(encrypted, (name) => [name, NOT_READ] as const)])
   const isUnread = (read: PasswordRead | undefined): boolean =>
     read !== undefined && 'fault' in read && read.fault === 'SecretNotRead'
-  return new Map([...cluster, ...[...manifests].filter(([name, read]) => 'fault' in read || !isUnread(cluster.get(name)))])
+  const applied = [...(written ?? [])].filter(
+    ([name, read]) => !encrypted.has(name) && ('fault' in read || !isUnread(cluster.get(name))),
+  )
+  return { before, after: new Map([...before, ...applied]) }
+}
+
+/** Returns the name of the Secret that Sealed Secrets, External Secrets or SOPS will make of a manifest. */
+function nameEncryptedSecret(object: unknown): string | undefined {
+  const [kind, name] = [textAt(object, 'kind'), textAt(object, 'metadata', 'name')]
+  if (kind === 'ExternalSecret') return textAt(object, 'spec', 'target', 'name') ?? name
+  return kind === 'SealedSecret' || (kind === 'Secret' && at(object, 'sops') !== undefined) ? name : undefined
 }
 
 const LACKS = { type: 'is not of the type kubernetes.io/basic-auth', password: 'has no key password' } as const
