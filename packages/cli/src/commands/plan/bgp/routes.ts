@@ -25,8 +25,10 @@ export function compareRoutes(before: Side, after: Side): readonly RouteChange[]
 }
 
 function compareTables(former: Routes, next: Routes): TableChange {
-  const listOnlyIn = (some: Routes, others: Routes, field: 'prefix' | 'service'): readonly string[] =>
-    [...new Set(some.map((route) => route[field])).difference(new Set(others.map((route) => route[field])))].sort()
+  const listOnlyIn = (some: Routes, others: Routes, field: 'prefix' | 'service'): readonly string[] => {
+    const excluded = new Set(others.map((route) => route[field]))
+    return [...new Set(some.map((route) => route[field]))].filter((value) => !excluded.has(value)).sort()
+  }
   return {
     added: listOnlyIn(next, former, 'prefix'),
     withdrawn: listOnlyIn(former, next, 'prefix'),
