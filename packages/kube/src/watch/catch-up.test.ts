@@ -2,7 +2,7 @@
 import { textAt } from '@clarion/kinds'
 import { expect, test } from '@jest/globals'
 import { virtualClock } from 'memberlist-ts'
-import type { ApiAnswer, WatchRequest } from '../client/client.ts'
+import type { ApiAnswer, ApiRequest, WatchRequest } from '../client/client.ts'
 import { answered, noAnswer } from '../client/failure.ts'
 import type { AnswerEnd } from '../client/reading.ts'
 import { Reflector, TIMING } from './reflector.ts'
@@ -19,7 +19,14 @@ async function start() {
   const clock = virtualClock()
   const changes: string[] = []
   const watches: { readonly from: string | null; readonly line: WatchRequest['line']; end(how: AnswerEnd): void }[] = []
-  const server = { answer: async (): Promise<ApiAnswer> => listOf(10, object('a', 5)), rewinds: 0 }
+  const server = { answer: async (): Promise<ApiAnswer> => listOf(10, object('a', 5)), rewinds: 0, parsedItems: 0 }
+  const request = async ({ shorten = (text) => text }: ApiRequest): Promise<ApiAnswer> => {
+    const answer = await server.answer()
+    if (!answer.ok) return answer
+    const body = JSON.parse(shorten(JSON.stringify(answer.body)))
+    server.parsedItems += body.items?.length ?? 0
+    return { ok: true, body }
+  }
   const watch = ({ path, opened, line, signal }: WatchRequest) =>
     new Promise<AnswerEnd>((end) => {
       opened()
@@ -27,7 +34,7 @@ async function start() {
       watches.push({ from: new URL(path, 'http://server').searchParams.get('resourceVersion'), line, end })
     })
   const reflector = new Reflector({
-    client: { request: () => server.answer(), watch },
+    client: { request, watch },
     collection: { path: '/things', query: {} },
     sink: new ObjectStore({
       kind: 'Thing',
@@ -58,6 +65,36 @@ test('it brings what the watch has missed, and the late events do not take that 
   send('BOOKMARK', object('', 12))
   send('ADDED', object('d', 21))
   expect([changes, watches.length]).toEqual([['c 14', 'a deleted', 'd 21'], 1])
+})
+
+test('it parses the items only if they differ from the last ones', async () => {
+  const { reflector, server, changes } = await start()
+  const parsed: number[] = []
+  for (const list of [listOf(20, object('a', 5)), listOf(21, object('a', 5)), listOf(23, object('a', 22))]) {
+    server.parsedItems = 0
+    server.answer = async () => list
+    expect(await reflector.catchUp()).toBeUndefined()
+    parsed.push(server.parsedItems)
+  }
+  expect([parsed, changes, reflector.newest]).toEqual([[1, 0, 1], ['a 22'], '23'])
+})
+
+test('the same items as last time still remove an object that the watch has brought meanwhile', async () => {
+  const { reflector, server, changes, send } = await start()
+  server.answer = async () => listOf(20, object('a', 5))
+  await reflector.catchUp()
+  send('ADDED', object('b', 21))
+  server.answer = async () => listOf(30, object('a', 5))
+  await reflector.catchUp()
+  expect(changes).toEqual(['b 21', 'b deleted'])
+})
+
+test('the same items as last time do not hide a restored etcd', async () => {
+  const { reflector, server } = await start()
+  server.answer = async () => listOf(20, object('a', 5))
+  await reflector.catchUp()
+  server.answer = async () => listOf(15, object('a', 5))
+  expect(await reflector.catchUp()).toMatchObject({ reason: 'Rewound' })
 })
 
 test('a list that the watch has overtaken changes nothing', async () => {
