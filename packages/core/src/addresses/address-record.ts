@@ -6,7 +6,6 @@
 
 import { familyOf, type Ip } from '@clarion/inet'
 import type { ClaimView, Configuration, ServiceKey, ServiceView } from '../facts.ts'
-import { isInRuns } from '../pools/free-addresses.ts'
 import { type PoolPosition, Pools } from '../pools/pools.ts'
 import type { Reserved } from '../reserve/reservations.ts'
 import { compareIps } from '../sorted.ts'
@@ -75,6 +74,11 @@ export class AddressRecords {
     return this.#records.entries()
   }
 
+  /** Where each recorded address lies in the pools. */
+  get positions(): ReadonlyMap<Ip, PoolPosition> {
+    return this.#positions
+  }
+
   poolOf(ip: Ip): string | undefined {
     return this.#positions.get(ip)?.pool.name
   }
@@ -134,9 +138,7 @@ export class AddressRecords {
   #noteCooldown(ip: Ip): boolean {
     const record = this.at(ip)
     const before = this.inCooldown.get(ip)
-    const position = this.#positions.get(ip)
-    const isReserved = position !== undefined && isInRuns(position.block.reserved, position.offset)
-    this.inCooldown.note(ip, isOnlyInCooldown(record) ? record.claim : undefined, position?.pool, isReserved)
+    this.inCooldown.note(ip, isOnlyInCooldown(record) ? record.claim : undefined, this.#positions.get(ip))
     return (before !== undefined) !== isOnlyInCooldown(record)
   }
 

@@ -12,8 +12,10 @@
  *
  * Quotas and spec.serviceAllocation do not count, because they depend on the Service.
  */
-import { type Family, familyOf } from '@clarion/inet'
+import type { Family, Ip } from '@clarion/inet'
+import { isPlain } from '../pools/free-addresses.ts'
 import { capCount, type Pool } from '../pools/pool.ts'
+import type { PoolPosition } from '../pools/pools.ts'
 import { countAddresses, joinSpans, type Span, spanOf, spanOfCidr, spansWithin, subtractSpans } from '../span.ts'
 import type { AddressIndex } from './address-index.ts'
 import type { CooldownAddress } from './cooldowns.ts'
@@ -32,28 +34,30 @@ export interface Available {
 
 export type AvailableByPool = ReadonlyMap<Pool, Readonly<Record<Family, Available>>>
 
-/** O(addresses in use) */
-export function findAvailable(index: AddressIndex): AvailableByPool {
+/** `taken` has the addresses that are used or in cooldown. O(addresses in use), but it looks up only those that are not plain. */
+export function findAvailable(index: AddressIndex, taken: ReadonlyMap<Ip, PoolPosition>): AvailableByPool {
   const tallies = new Map(
     Array.from(index.pools?.all() ?? [], (pool) => [
       pool,
       { ipv4: new Tally(pool, 'ipv4', index), ipv6: new Tally(pool, 'ipv6', index) },
     ]),
   )
-  for (const { ip } of index.holdings()) {
-    const pool = index.poolAt(ip)
-    if (pool !== undefined) tallies.get(pool)?.[familyOf(ip)].noteTaken(spanOf(ip), index.inCooldown.get(ip))
-  }
+  for (const [ip, position] of taken) tallies.get(position.pool)?.[position.block.cidr.family].noteTaken(ip, isPlain(position))
+  for (const cooling of index.inCooldown.all())
+    if (cooling.pool) tallies.get(cooling.pool)?.[cooling.family].noteCooldown(cooling)
   return tallies
 }
 
 class Tally implements Available {
-  count: bigint
   readonly open: readonly Span[]
   readonly inCooldown: CooldownAddress[] = []
   keptBack = 0
+  readonly #sizeOfOpen: bigint
+  #takenOfOpen = 0
   /** The spans that are not set apart for a reservation, a node or NetBox. */
   readonly #assignable: readonly Span[]
+  /** Whether NetBox keeps no address back, so that every plain one is in `open` and in `#assignable`. */
+  readonly #opensAllPlain: boolean
   readonly #isStrict: boolean
   /** A Service waits for the next sync with NetBox, rather than take an address that another machine may have. */
   readonly #awaitsNetBox: boolean
@@ -63,25 +67,38 @@ class Tally implements Available {
     const spans = joinSpans(pool.blocks(family).map(({ cidr }) => spanOfCidr(cidr)))
     const reserved = spans.flatMap((span) => constraints.reserved.within(span))
     const ofNodes = Array.from(view.nodeIps?.keys() ?? [], spanOf)
-    this.#assignable = subtractSpans(spans, [...reserved, ...ofNodes, ...constraints.unseenIn(name)])
+    const unseen = constraints.unseenIn(name)
+    const isSynced = constraints.whyNotSynced(name) === undefined
+    this.#assignable = subtractSpans(spans, [...reserved, ...ofNodes, ...unseen])
+    this.#opensAllPlain = isSynced && unseen.length === 0
     this.#isStrict = view.cooldown?.strict === true
     this.#awaitsNetBox = constraints.whyAwaited(name, family) !== undefined
     const avoided = this.#awaitsNetBox ? (view.usedByCluster ?? []).map(spanOfCidr) : []
-    this.open = constraints.whyNotSynced(name) === undefined ? subtractSpans(this.#assignable, avoided) : []
-    this.count = capCount(this.open.reduce((sum, span) => sum + countAddresses(span, view), 0n))
+    this.open = isSynced ? subtractSpans(this.#assignable, avoided) : []
+    this.#sizeOfOpen = capCount(this.open.reduce((sum, span) => sum + countAddresses(span, view), 0n))
   }
 
-  /** Records an address that is used, or else in cooldown. */
-  noteTaken(address: Span, cooling: CooldownAddress | undefined): void {
-    if (spansWithin(this.open, address).length > 0) this.count--
-    if (cooling === undefined || spansWithin(this.#assignable, address).length === 0) return
+  get count(): bigint {
+    return this.#sizeOfOpen + BigInt(this.inCooldown.length - this.#takenOfOpen)
+  }
+
+  /** Records an address that is used or in cooldown. */
+  noteTaken(ip: Ip, isPlain: boolean): void {
+    if (this.#isIn(this.open, ip, isPlain)) this.#takenOfOpen++
+  }
+
+  noteCooldown(cooling: CooldownAddress): void {
+    if (!this.#isIn(this.#assignable, cooling.claim.address, cooling.isPlain)) return
     const { declinedTo, isRestored } = cooling.cooldown
     if (declinedTo !== undefined && this.#awaitsNetBox) return
     if (declinedTo === undefined && (this.#isStrict || isRestored)) {
       this.keptBack++
       return
     }
-    this.count++
     this.inCooldown.push(cooling)
+  }
+
+  #isIn(spans: readonly Span[], ip: Ip, isPlain: boolean): boolean {
+    return (isPlain && this.#opensAllPlain) || spansWithin(spans, spanOf(ip)).length > 0
   }
 }

@@ -35,6 +35,11 @@ function claimOf({ n, since, whose, key }: Note): ClaimView {
   return { ...claim(address(n), service({ name: 'x' })), holders: [], phase: 'Resting', sharing, cooldown }
 }
 
+function positionIn(pool: Pool | undefined) {
+  const block = pool?.blocks('ipv4')[0]
+  return pool && block && { pool, block, offset: 0 }
+}
+
 const bySince = (a: Note, b: Note) => a.since - b.since || compareIps(address(a.n), address(b.n))
 
 describe('addresses in cooldown', () => {
@@ -44,7 +49,7 @@ describe('addresses in cooldown', () => {
         const rests = new CooldownAddresses()
         const duplicate = new Map<number, Note>()
         for (const one of notes) {
-          rests.note(address(one.n), one.rests ? claimOf(one) : undefined, pools[one.where])
+          rests.note(address(one.n), one.rests ? claimOf(one) : undefined, positionIn(pools[one.where]))
           if (one.rests) duplicate.set(one.n, one)
           else duplicate.delete(one.n)
         }

@@ -12,8 +12,8 @@ import { isHeldBy } from './sharing.ts'
  * MetalLB, those in its status count.
  */
 export function assignedTo(index: AddressIndex, service: ServiceView): readonly Ip[] {
-  const claimed = index.claimsOf(service.key).flatMap((claim) => (isHeldBy(claim, service) ? claim.address : []))
-  return claimed.length > 0 ? claimed : service.ips
+  const held = index.claimsOf(service.key).filter((claim) => isHeldBy(claim, service))
+  return held.length > 0 ? held.map(({ address }) => address) : service.ips
 }
 
 /** Returns the addresses that the Service is offered before any new one: its own, and those that a Service of its name had before. */
