@@ -2,6 +2,7 @@
  * Finds out whether the configuration lets anybody announce a Service, so that conditions and commands can tell a missing advertisement
  * from an outage.
  */
+import { coveringPool } from '../config/covered-pools.ts'
 import type { ConfigObjects } from '../config/objects.ts'
 import { matches } from '../config/selector.ts'
 import type { AdvertisementView, Configuration, ServiceView } from '../facts.ts'
@@ -54,7 +55,7 @@ export function isLeftToOthers(
 }
 
 function select(kind: string, advertisements: readonly Covering[], pool: string, labels: ServiceView['labels']) {
-  const covering = advertisements.filter(({ pools }) => pools.has(pool))
+  const covering = coveringPool(advertisements, pool)
   const selects = ({ serviceSelectors }: Covering) =>
     serviceSelectors.length === 0 || serviceSelectors.some((selector) => matches(selector, labels))
   const named = (list: readonly Covering[]) => list.map(({ name }) => `${kind}/${name}`)

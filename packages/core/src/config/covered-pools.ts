@@ -43,6 +43,21 @@ export function readCoveredPools(
   }
 }
 
+interface WithPools {
+  readonly pools: ReadonlySet<string>
+}
+
+/** The results of `coveringPool` for each list of advertisements, by pool. A parsed list never changes. */
+const coveringByList = new WeakMap<readonly WithPools[], Map<string, readonly WithPools[]>>()
+
+/** Returns the advertisements that cover a pool. Each Service asks for that, so the list is searched only once for each pool. */
+export function coveringPool<T extends WithPools>(advertisements: readonly T[], pool: string): readonly T[] {
+  const byPool = coveringByList.get(advertisements) ?? new Map()
+  const covering = byPool.get(pool) ?? advertisements.filter(({ pools }) => pools.has(pool))
+  coveringByList.set(advertisements, byPool.set(pool, covering))
+  return covering
+}
+
 /**
  * Checks a list of object names. A name that is listed twice is an error, and one that does not exist is a warning. `seen` has all listed
  * names, whether they exist or not.

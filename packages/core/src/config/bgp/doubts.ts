@@ -58,6 +58,7 @@ const isInternal = ({ peerASN, myASN }: BgpPeerView): boolean => peerASN === 'in
 
 function* doubtAdvertisement(advertisement: BgpAdvertisementView, all: readonly BgpPeerView[]): Iterable<ConfigFault> {
   const { name, localPref, prepend = 0 } = advertisement
+  if (localPref === 0 && prepend === 0) return
   const at = (field: string) => ({ object: `BGPAdvertisement/${name}`, field })
   const peers = all.filter((peer) => isForPeer(advertisement, peer))
   if (peers.length === 0) return
