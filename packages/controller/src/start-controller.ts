@@ -2,6 +2,7 @@
 import type { KeptConfigAnswer } from '@clarion/cluster'
 import { type Allocator, startAllocator } from './allocation/allocator.ts'
 import { ConfigInForce } from './configuration/in-force.ts'
+import type { ValidatedObjects } from './configuration/verdict.ts'
 import { type ControllerHost, createContext, sha256 } from './context.ts'
 import type { ControllerFlags } from './flags.ts'
 import { leadOnFreshFacts } from './leader/fresh-lead.ts'
@@ -10,6 +11,7 @@ import { type Status, startStatus } from './status/start-status.ts'
 
 export interface Controller extends Pick<Allocator, 'started' | 'decisions'>, Status {
   readonly reportBlockedNodes: Report['blockedNodes']
+  readonly validated: () => ValidatedObjects | undefined
 }
 
 /**
@@ -31,6 +33,7 @@ export function startController(flags: ControllerFlags, host: ControllerHost, co
     decisions: allocator.decisions,
     setGauges: status.setGauges,
     reportBlockedNodes: report.blockedNodes,
+    validated: () => config.validated,
     stop() {
       for (const part of [status, allocator, config, report]) part.stop()
     },

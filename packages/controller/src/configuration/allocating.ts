@@ -18,13 +18,14 @@ import {
   spansWithin,
 } from '@clarion/core'
 import type { Ip } from '@clarion/inet'
-import { type ConfigVerdict, isSameVerdict, NO_VERDICT, verdictOf } from './verdict.ts'
+import { type ConfigVerdict, isSameVerdict, NO_VERDICT, type ValidatedObjects, verdictOf } from './verdict.ts'
 
 export class AllocatingConfig {
   readonly #facts: ClusterFacts
   readonly #lbClass: string | undefined
   readonly #isLeftToOthers: () => boolean
   #verdict = NO_VERDICT
+  #validated: ValidatedObjects | undefined
   #lastValid: Configuration | undefined
   /** The objects of the kept copy, and the configuration in them. They stand in for `#lastValid` in the first validation. */
   #kept: { readonly objects: ConfigObjects; readonly config: Configuration | undefined } | undefined
@@ -37,6 +38,10 @@ export class AllocatingConfig {
     this.#facts = facts
     this.#lbClass = lbClass
     this.#isLeftToOthers = isLeftToOthers
+  }
+
+  get validated(): ValidatedObjects | undefined {
+    return this.#validated
   }
 
   /** Sets the one listener, and calls it at once. */
@@ -87,7 +92,8 @@ export class AllocatingConfig {
   #findVerdict(): ConfigVerdict {
     const objects = this.#facts.config
     const context = { ...networksIn(this.#facts, this.#lbClass), before: this.#lastValid ?? this.#kept?.config }
-    const verdict = verdictOf(readConfig(objects, context))
+    this.#validated = { objects, read: readConfig(objects, context) }
+    const verdict = verdictOf(this.#validated.read)
     const warnings = verdict.warnings.filter(({ fault }) => fault !== 'PoolNotAdvertised' || !this.#wasLeftToOthers)
     if (verdict.taken !== undefined || this.#lastValid !== undefined) return { ...verdict, warnings }
     // A controller that starts beside a copied pool has no valid configuration to stay with. It may leave out the younger duplicate, if

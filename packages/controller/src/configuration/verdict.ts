@@ -1,5 +1,5 @@
 /** The result of validating the configuration, for the allocator and for the speakers alike. */
-import type { ConfigFault, ConfigRead, Configuration } from '@clarion/core'
+import type { ConfigFault, ConfigObjects, ConfigRead, Configuration } from '@clarion/core'
 import { cidrText } from '@clarion/inet'
 
 export interface ConfigVerdict {
@@ -9,6 +9,12 @@ export interface ConfigVerdict {
   readonly warnings: readonly ConfigFault[]
   /** The configuration that is now in force. It is undefined if the objects are invalid, and the last valid one then stays. */
   readonly taken: Configuration | undefined
+}
+
+/** The cluster's objects, and the result of reading them with its present Nodes and Services. */
+export interface ValidatedObjects {
+  readonly objects: ConfigObjects
+  readonly read: ConfigRead
 }
 
 export const NO_VERDICT: ConfigVerdict = { faults: [], bgpFaults: [], warnings: [], taken: undefined }

@@ -1,5 +1,6 @@
+import { readConfig } from '@clarion/core'
 import { type ConfigItem, configObjectsOf, NO_LISTS, readConfigItem, withItem } from '@clarion/kube'
-import { expect, test } from '@jest/globals'
+import { describe, expect, test } from '@jest/globals'
 import fc from 'fast-check'
 import { virtualClock } from 'memberlist-ts'
 import { batched, createReviewer } from './review.ts'
@@ -103,4 +104,58 @@ test.each([
     lists = withItem(lists, 'IPAddressPool', 'first', readConfigItem('IPAddressPool', first) as ConfigItem<'IPAddressPool'>)
   await clock.pass(1_900)
   expect((await second).refused?.code).toBe(isStored ? 403 : undefined)
+})
+
+describe('an unchanged object', () => {
+  const pool = (name: string, range: string, labels = {}) => ({
+    metadata: { name, namespace: 'x', resourceVersion: '1', labels },
+    spec: { addresses: [range] },
+  })
+  type Pool = ReturnType<typeof pool>
+  const [lan, overlapping, other] = [pool('lan', '192.0.2.0/28'), pool('wide', '192.0.2.0/27'), pool('other', '198.51.100.0/28')]
+  const listsWith = (pools: readonly Pool[]) =>
+    pools.reduce(
+      (lists, one) =>
+        withItem(lists, 'IPAddressPool', one.metadata.name, readConfigItem('IPAddressPool', one) as ConfigItem<'IPAddressPool'>),
+      NO_LISTS,
+    )
+
+  /** The API server has the pools `listed`, and the watch cache has `cached`, if it is complete. */
+  async function update(object: Pool, oldObject: Pool, listed: readonly Pool[], cached: readonly Pool[] | undefined) {
+    const objects = configObjectsOf(listsWith(cached ?? []))
+    let hasListed = false
+    const review = createReviewer({
+      namespace: 'x',
+      async list() {
+        hasListed = true
+        return { lists: listsWith(listed), unreadable: [] }
+      },
+      known: () => ({ config: objects, claims: [], reservations: new Map(), namespaces: new Map() }),
+      stored: () => cached && { objects, read: readConfig(objects) },
+      clock: virtualClock(),
+    })
+    const request = { uid: 'u', kind: 'IPAddressPool', operation: 'UPDATE', namespace: 'x', name: object.metadata.name } as const
+    const verdict = await review('IPAddressPool', { ...request, object, oldObject, dryRun: true })
+    return { ...verdict, hasListed }
+  }
+
+  test.each([
+    ['that is valid', lan, [lan, other], []],
+    ['that is invalid', overlapping, [lan, overlapping], [expect.stringContaining('overlaps with')]],
+    ['beside an invalid one', other, [lan, overlapping, other], [expect.stringContaining('has no effect until')]],
+  ])('%s gets the usual warnings without a list', async (_, object, pools, warnings) => {
+    expect(await update(object, object, pools, pools)).toEqual({ warnings, hasListed: false })
+    expect(await update(object, object, pools, undefined)).toEqual({ warnings, hasListed: true })
+  })
+
+  test('is validated against a list if the watch cache has another version of it', async () => {
+    const verdict = await update(overlapping, overlapping, [lan, overlapping], [lan, pool('wide', '203.0.113.0/27')])
+    expect(verdict).toEqual({ warnings: [expect.stringContaining('overlaps with')], hasListed: true })
+  })
+
+  test('is refused as soon as a label changes, if it is invalid', async () => {
+    const pools = [lan, overlapping]
+    const verdict = await update(pool('wide', '192.0.2.0/27', { team: 'a' }), overlapping, pools, pools)
+    expect(verdict).toMatchObject({ refused: { code: 403 }, hasListed: true })
+  })
 })

@@ -31,6 +31,7 @@ test('a standby makes the missing certificate when it becomes the leader, althou
   const part = runWebhooks(
     { flags, namespace: 'edge', client: { sibling: () => client }, ...leading, ...host } as never,
     { checks: [] } as never,
+    () => undefined,
   )
   await clock.pass(10_000)
   isLeader = true

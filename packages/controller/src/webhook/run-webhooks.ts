@@ -1,11 +1,12 @@
 /** Wires up the webhooks: the HTTPS server, its certificate, and the handlers with their view of the cluster. */
 
 import { X509Certificate } from 'node:crypto'
-import { networksIn } from '@clarion/cluster'
+import { networksIn, staleKinds } from '@clarion/cluster'
 import { callerPort, certificateSecret, listConfig } from '@clarion/kube'
 import { type Clock, followKeyPair, type KeyPair, type Log, pause, tlsOptions } from '@clarion/program'
 import { createMaker, keepCertificates } from '../certificates/keep-certificates.ts'
 import type { Context } from '../cluster.ts'
+import type { ValidatedObjects } from '../configuration/verdict.ts'
 import { sha256 } from '../context.ts'
 import type { Probes } from '../probes.ts'
 import type { Part } from '../program.ts'
@@ -19,14 +20,20 @@ const LIST_WITHIN_MS = 3_000
 /** This CRD has a conversion webhook, and so a caBundle of its own. */
 const CONVERTED_CRD = 'bgppeers.metallb.io'
 
-export function runWebhooks(context: Context, probes: Probes): Part | undefined {
+/** `findValidated` returns the allocator's last validation. There is none before it has started, or with the mode `onlywebhook`. */
+export function runWebhooks(
+  context: Context,
+  probes: Probes,
+  findValidated: () => ValidatedObjects | undefined,
+): Part | undefined {
   const { flags, namespace, clock, random, lead, leads, log, metrics, wallNow } = context
   if (context.client === undefined || flags['webhook-mode'] === 'disabled') return undefined
   const client = context.client.sibling() // A client of its own keeps the webhook's lists from queueing behind the allocator's writes.
   const known = () => readKnown(context, !probes.unfinished.has('NotSynced'))
+  const stored = () => (isCacheComplete(context) ? findValidated() : undefined)
   const configuration = flags['webhook-configuration']
   const listOptions = { client, namespace, within: LIST_WITHIN_MS }
-  const reviewer = createReviewer({ namespace, list: (kinds) => listConfig(kinds, listOptions), known, clock })
+  const reviewer = createReviewer({ namespace, list: (kinds) => listConfig(kinds, listOptions), known, stored, clock })
   const forewarn = createForewarner(known, wallNow)
   const review: ReviewRequest = (kind, request) => (isOnlyWarned(kind) ? forewarn(kind, request) : reviewer(kind, request))
   let isListening = false
@@ -80,6 +87,11 @@ export function runWebhooks(context: Context, probes: Probes): Part | undefined 
     client.close()
   })
   return { stop: () => drained }
+}
+
+/** Whether the watch cache has every object. It has only the last readable version of an unreadable one. */
+function isCacheComplete({ cluster }: Context): boolean {
+  return staleKinds(cluster).length === 0 && cluster.facts.faults.length === 0
 }
 
 function readKnown({ cluster: { facts }, lbClass, namespace, wallNow }: Context, isSynced: boolean): Known {

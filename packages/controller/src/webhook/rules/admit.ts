@@ -1,7 +1,10 @@
 /** Decides an admission request: it validates one changed object against the existing ones, and warns of the effects on Services. */
+import { isDeepStrictEqual } from 'node:util'
 import {
+  type ChangeVerdict,
   type ClusterNetworks,
   type ConfigObject,
+  type ConfigRead,
   type Existing,
   readConfig,
   type Verdict,
@@ -12,6 +15,7 @@ import {
   validateCommunity,
   validateL2Advertisement,
   validatePool,
+  validateUnchanged,
 } from '@clarion/core'
 import {
   type AdmissionVerdict,
@@ -20,8 +24,10 @@ import {
   type ConfigLists,
   type ConfigSpecs,
   configObjectsOf,
+  listsOf,
   withItem,
 } from '@clarion/kube'
+import type { ValidatedObjects } from '../../configuration/verdict.ts'
 import { type AllocatorState, warnOfPoolChange } from './loss-warnings.ts'
 import { warnOfSilence } from './silence-warnings.ts'
 
@@ -64,7 +70,9 @@ const LISTED: Readonly<Record<ConfigKind, readonly ConfigKind[]>> = {
   Community: ['Community'],
 }
 
-const VALIDATE: { readonly [K in ConfigKind]: (incoming: ConfigObject<ConfigSpecs[K]>, existing: Existing) => Verdict } = {
+const SELECTING: readonly ConfigKind[] = ['IPAddressPool', 'L2Advertisement', 'BGPAdvertisement']
+
+const VALIDATE: { readonly [K in ConfigKind]: (incoming: ConfigObject<ConfigSpecs[K]>, existing: Existing) => ChangeVerdict } = {
   IPAddressPool: validatePool,
   L2Advertisement: validateL2Advertisement,
   BGPAdvertisement: validateBGPAdvertisement,
@@ -77,12 +85,26 @@ export function admit<K extends ConfigKind>(proposal: Proposal<K>, context: Clus
   const { operation, namespace, item } = proposal
   if (namespace !== context.namespace) return admitInOtherNamespace(operation, context.namespace)
   const unreadable = context.unreadable.map((object) => `${object} cannot be read and is ignored`)
-  const { faults, warnings } = item === undefined ? validateDeletion(proposal, context) : validateItem(item, proposal, context)
-  const consequences =
-    faults.length === 0 ? [warnOfRefusedConfig, warnOfServices, warnOfSilenced].flatMap((warn) => warn(proposal, context)) : []
+  const { faults, warnings, proposed } =
+    item === undefined ? validateDeletion(proposal, context) : validateItem(item, proposal, context)
+  const consequences = faults.length === 0 ? warnOfConsequences(proposal, proposed, context) : []
   return {
     refused: faults.length === 0 ? undefined : { code: 403, message: joinFaults(textsOf(faults)) },
     warnings: [...consequences, ...textsOf(warnings), ...unreadable],
+  }
+}
+
+/**
+ * Answers an update that changes nothing which Clarion reads, as GitOps tools send for every object to find drift. Such a request is
+ * never refused, and its warnings are the object's problems in `stored`. Returns undefined for any other request, and if `stored` has
+ * another version of the object.
+ */
+export function admitUnchanged({ kind, name, item, old }: Proposal, stored: ValidatedObjects): AdmissionVerdict | undefined {
+  const isIncoming = (other: ConfigItem | undefined) => other !== undefined && isDeepStrictEqual(other.object, item?.object)
+  if (!isIncoming(old) || !isIncoming(listsOf(stored.objects)[kind].get(name))) return undefined
+  const { faults, warnings } = validateUnchanged(stored.read, `${kind}/${name}`)
+  return {
+    warnings: [...warnOfRefusedConfig(`${kind}/${name}`, () => stored.read, stored.read), ...textsOf([...faults, ...warnings])],
   }
 }
 
@@ -94,8 +116,9 @@ function admitInOtherNamespace(operation: Proposal['operation'], namespace: stri
 
 const NO_FAULTS: Verdict = { faults: [], warnings: [] }
 
-function validateDeletion({ kind, name }: Proposal, context: ClusterState): Verdict {
-  return kind === 'BFDProfile' ? validateBFDProfileDeletion(name, existingOf(context)) : NO_FAULTS
+function validateDeletion(proposal: Proposal, context: ClusterState): ChangeVerdict {
+  const verdict = proposal.kind === 'BFDProfile' ? validateBFDProfileDeletion(proposal.name, existingOf(context)) : NO_FAULTS
+  return { ...verdict, proposed: readWith(undefined, proposal, context) }
 }
 
 /** Validates a new or changed object. If neither spec nor labels change, its faults only warn, so that its finalizers can still be removed. */
@@ -103,13 +126,13 @@ function validateItem<K extends ConfigKind>(
   item: ConfigItem<K>,
   { kind, name, old }: Proposal<K>,
   context: ClusterState,
-): Verdict {
+): ChangeVerdict {
   const existing = existingOf({ ...context, lists: withItem(context.lists, kind, name, old) })
-  const { faults, warnings } = VALIDATE[kind](item.object, existing)
+  const { faults, warnings, proposed } = VALIDATE[kind](item.object, existing)
   const hasSameSpec = old !== undefined && JSON.stringify(old.object.spec) === JSON.stringify(item.object.spec)
   return hasSameSpec && sameLabels(old.object.labels, item.object.labels)
-    ? { faults: [], warnings: [...faults, ...warnings] }
-    : { faults, warnings }
+    ? { faults: [], warnings: [...faults, ...warnings], proposed }
+    : { faults, warnings, proposed }
 }
 
 function existingOf({ lists, networks }: ClusterState): Existing {
@@ -120,20 +143,36 @@ function sameLabels(a: ReadonlyMap<string, string>, b: ReadonlyMap<string, strin
   return a.size === b.size && [...a].every(([key, value]) => b.get(key) === value)
 }
 
-/** While the stored configuration is refused, the last valid one stays in force. So a change has no effect unless it mends every fault. */
-function warnOfRefusedConfig<K extends ConfigKind>(
-  { kind, name, item, old }: Proposal<K>,
-  { lists }: ClusterState,
-): readonly string[] {
-  const findFaultWith = (version: ConfigItem<K> | undefined) => {
-    // A fault of a BGP object refuses only the BGP part, so those objects are left out.
-    const read = readConfig({ ...configObjectsOf(withItem(lists, kind, name, version)), bgp: undefined })
-    return 'faults' in read ? read.faults[0] : undefined
-  }
-  if (findFaultWith(old) === undefined) return []
-  const fault = findFaultWith(item)
-  if (fault === undefined || fault.object === `${kind}/${name}`) return [] // `validateItem` already warns of the object's own fault.
-  return [`${kind}/${name}: this change has no effect until the stored configuration is corrected: ${fault.message}`]
+/** Reads the configuration with this version of the object, or without the object. */
+function readWith<K extends ConfigKind>(
+  version: ConfigItem<K> | undefined,
+  { kind, name }: Proposal<K>,
+  { lists, allocator }: ClusterState,
+): ConfigRead {
+  return readConfig(configObjectsOf(withItem(lists, kind, name, version)), { nodes: allocator?.facts.nodes })
+}
+
+function warnOfConsequences(proposal: Proposal, after: ConfigRead, context: ClusterState): readonly string[] {
+  const { kind, name, old } = proposal
+  const readBefore = () => readWith(old, proposal, context)
+  // A new object cannot leave a Service without an advertisement.
+  const maySilence = SELECTING.includes(kind) && old !== undefined
+  const silenced = maySilence && context.allocator !== undefined ? warnOfSilence(readBefore, after, context.allocator) : []
+  return [
+    ...warnOfRefusedConfig(`${kind}/${name}`, readBefore, after),
+    ...warnOfServices(proposal, context),
+    ...silenced.map((message) => `${kind}/${name}: ${message}`),
+  ]
+}
+
+/**
+ * While the stored configuration is refused, the last valid one stays in force. So a change has no effect unless it mends every fault.
+ * `object` is the kind and name of the changed object, whose own faults have warnings already.
+ */
+function warnOfRefusedConfig(object: string, readBefore: () => ConfigRead, after: ConfigRead): readonly string[] {
+  const [fault] = 'faults' in after ? after.faults : []
+  if (fault === undefined || fault.object === object || !('faults' in readBefore())) return []
+  return [`${object}: this change has no effect until the stored configuration is corrected: ${fault.message}`]
 }
 
 /** Warns if the change of a pool takes addresses from Services. Such a change is never refused. */
@@ -148,18 +187,6 @@ function warnOfServices<K extends ConfigKind>(
   if (old === undefined && !allocator.facts.services.values().some(({ request }) => request.pool === name)) return []
   const poolsWith = (object: ConfigItem<K> | undefined) => configObjectsOf(withItem(lists, kind, name, object)).pools
   return warnOfPoolChange(poolsWith(old), poolsWith(item), allocator).map((message) => `${kind}/${name}: ${message}`)
-}
-
-const SELECTING: readonly ConfigKind[] = ['IPAddressPool', 'L2Advertisement', 'BGPAdvertisement']
-
-/** Warns if the change leaves Services without an advertisement. A new object cannot cause that. */
-function warnOfSilenced<K extends ConfigKind>(
-  { kind, name, item, old }: Proposal<K>,
-  { lists, allocator }: ClusterState,
-): readonly string[] {
-  if (!SELECTING.includes(kind) || old === undefined || allocator === undefined) return []
-  const objectsWith = (object: ConfigItem<K> | undefined) => configObjectsOf(withItem(lists, kind, name, object))
-  return warnOfSilence(objectsWith(old), objectsWith(item), allocator).map((message) => `${kind}/${name}: ${message}`)
 }
 
 function textsOf(faults: Verdict['faults']): readonly string[] {
