@@ -15,10 +15,10 @@
 import type { Family, Ip } from '@clarion/inet'
 import { isPlain } from '../pools/free-addresses.ts'
 import { capCount, type Pool } from '../pools/pool.ts'
-import type { PoolPosition } from '../pools/pools.ts'
+import type { PoolPosition, Pools } from '../pools/pools.ts'
 import { countAddresses, joinSpans, type Span, spanOf, spanOfCidr, spansWithin, subtractSpans } from '../span.ts'
-import type { AddressIndex } from './address-index.ts'
-import type { CooldownAddress } from './cooldowns.ts'
+import type { Constraints } from './constraints.ts'
+import type { CooldownAddress, CooldownAddresses } from './cooldowns.ts'
 
 /** What one pool can still give in one family. */
 export interface Available {
@@ -34,8 +34,15 @@ export interface Available {
 
 export type AvailableByPool = ReadonlyMap<Pool, Readonly<Record<Family, Available>>>
 
+/** The part of the address index that `findAvailable` needs. */
+interface AvailableIndex {
+  readonly pools: Pools | undefined
+  readonly constraints: Constraints
+  readonly inCooldown: Pick<CooldownAddresses, 'all'>
+}
+
 /** `taken` has the addresses that are used or in cooldown. O(addresses in use), but it looks up only those that are not plain. */
-export function findAvailable(index: AddressIndex, taken: ReadonlyMap<Ip, PoolPosition>): AvailableByPool {
+export function findAvailable(index: AvailableIndex, taken: ReadonlyMap<Ip, PoolPosition>): AvailableByPool {
   const tallies = new Map(
     Array.from(index.pools?.all() ?? [], (pool) => [
       pool,
@@ -62,7 +69,7 @@ class Tally implements Available {
   /** A Service waits for the next sync with NetBox, rather than take an address that another machine may have. */
   readonly #awaitsNetBox: boolean
 
-  constructor(pool: Pool, family: Family, { constraints }: AddressIndex) {
+  constructor(pool: Pool, family: Family, { constraints }: AvailableIndex) {
     const { name, view } = pool
     const spans = joinSpans(pool.blocks(family).map(({ cidr }) => spanOfCidr(cidr)))
     const reserved = spans.flatMap((span) => constraints.reserved.within(span))
