@@ -17,6 +17,11 @@ process.env[SAVE_VARIABLE] = String(process.argv.includes('--save'))
 const given = process.argv.slice(2).filter((word) => word !== '--save')
 /** They store their results themselves, row by row. */
 const ALONE = ['failover', 'bgp', 'connections', 'year']
+/** These options have a file of results of their own. */
+const VARIANTS: Readonly<Record<string, readonly string[]>> = {
+  cluster: ['--shapes', '--edits', '--commands', '--metallb'],
+  growth: ['--profile'],
+}
 const first = ALONE.includes(given[0] ?? '') ? 1 : given.findIndex((word) => word.startsWith('-'))
 const wanted = first < 0 ? given : given.slice(0, first)
 const options = first < 0 ? [] : given.slice(first)
@@ -60,8 +65,7 @@ function keep(name: string, printed: string): void {
   const command = ['npm run bench --', name, ...options].join(' ')
   const output = printed.replace(/^\n+/, '').trimEnd() // The heading of a table may begin with an empty cell.
   const text = `# ${name}\n\n\`${command}\`, ${measuredOn()}\n\n\`\`\`text\n${output}\n\`\`\`\n`
-  const variant =
-    name === 'cluster' ? ['--shapes', '--edits', '--commands', '--metallb'].find((word) => options.includes(word)) : undefined
+  const variant = VARIANTS[name]?.find((word) => options.includes(word))
   const file = `${name}${variant?.slice(1) ?? ''}.md`
   saveIfAsked(join(ROOT, 'bench', 'results', file), text)
 }

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs'
 import type { Profiler } from 'node:inspector'
 
-const MAX_FUNCTIONS = 30
+const MAX_FUNCTIONS = 20
 
 export function summarizeProfile(file: string): string {
   const { nodes }: Profiler.Profile = JSON.parse(readFileSync(file, 'utf8'))
