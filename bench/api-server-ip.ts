@@ -1,5 +1,5 @@
 /**
- * The two recipes of docs/api-server-ip.md: for how long new connections fail when a control plane dies, and whether keepalived's IP stays on
+ * The two recipes of docs/reference/api-server-ip.md: for how long new connections fail when a control plane dies, and whether keepalived's IP stays on
  * a node that is only strained. `--runs N` repeats each death so often, by default five times. It needs root.
  */
 import { loadavg } from 'node:os'

@@ -9,7 +9,7 @@ import type { Requirement } from '@clarion/lab/machine/requirements'
 import type { Host, Lan } from '@clarion/lab/network/topology'
 import type { ApiServer } from '../support/apiserver.ts'
 
-export const PAGE = 'docs/api-server-ip.md'
+export const PAGE = 'docs/reference/api-server-ip.md'
 export const CURL: Requirement = { command: 'curl', apt: 'curl' }
 export const SETTLES_WITHIN_MS = 180_000
 /** So many connections in a row must work. While a third of them fails, that happens by chance once in 190,000 times. */

@@ -54,7 +54,7 @@ async function exposeApiServer(site: Site): Promise<Heal> {
     ports: [{ name: 'https', port: 6443 }],
     endpoints: lan.nodes.map(({ ip }) => ({ addresses: [ip], conditions: { ready: true } })),
   })
-  await site.runCommand('lan', readCommands('docs/api-server-ip.md', 'Use a Service').join(''))
+  await site.runCommand('lan', readCommands('docs/reference/api-server-ip.md', 'Use a Service').join(''))
   const forward = `tcp dport ${API_PORT} dnat to 127.0.0.1:${stage.lane.server.port}`
   const chains = ['prerouting', 'output'].map((hook) => `chain ${hook} { type nat hook ${hook} priority -100; ${forward}; };`)
   for (const { ns } of lan.nodes) {
