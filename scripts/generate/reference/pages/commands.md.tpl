@@ -85,7 +85,7 @@ With `--strict`, warnings also cause exit code 1. Lines that begin with `Not che
 Each row says what new connections to a Service would see if a node lost power. Without a node's name, it is the node whose loss is worst for that
 Service. `-o json` has the fields `service`, `node`, `outcome`, `seconds`, `share`, `why` and `remedy`. `seconds` is null if no end is known.
 
-**Only a Service's own pods are judged.** The applications behind an ingress [can fail for longer](../layer2.md#when-a-node-dies). `limits` in the JSON says so too.
+**Only a Service's own pods are judged,** as `limits` in the JSON says too. The applications behind an ingress [can fail for longer](../layer2.md#when-a-node-dies).
 
 | outcome | meaning |
 | --- | --- |
