@@ -8,6 +8,29 @@
 | 130 | Ctrl-C interrupted `restore` before it had finished. |
 | 141 | The reader of a pipe stopped early, as `head` does. |
 
+## Use it in scripts
+
+<!-- handbook: cluster -->
+
+A pipeline can [wait until Clarion is healthy](../upgrade.md#upgrade-clarion) with `clarion doctor --wait`.
+Warnings do not change the exit code, so for a stricter test read `verdict.outcome` from `-o json`. It is `Works` only after
+[a reply to a machine outside the cluster](diagnosis.md#results).
+
+<!-- handbook: run
+code=0; clarion explain default/none || code=$?
+[ $code = 2 ]
+-->
+
+## Run it in a pod
+
+The image contains the command too:
+
+<!-- handbook: not run: it needs pods -->
+```sh
+pod=$(kubectl -n metallb-system get pods -l component=controller -o jsonpath='{.items[0].metadata.name}')
+kubectl -n metallb-system exec "$pod" -- clarion pools
+```
+
 ## Namespaces
 
 - The commands read the namespace, the class and the speakers' flags from the installed pods. With several installations, or with `plan --offline`, give
@@ -60,7 +83,7 @@ An IP of another load balancer that enters a pool is `Silenced` for any reason t
 The plan asks the speakers for their nodes' interfaces, which needs [port forwarding](../command-line.md#rights). Without that, it knows only the interfaces that
 answer for some IP today. It then fails with `InterfaceUnconfirmed` if an IP leaves all of those, so add a new interface first, and remove the old one in a second edit.
 
-A [hand-over of a reserved IP](../recipes.md#give-an-ingress-controller-a-fixed-ip) gets a line that names the Service to delete, and no warning. The JSON has it under `handOvers`.
+A [hand-over of a reserved IP](pools.md#hand-a-reserved-ip-over) gets a line that names the Service to delete, and no warning. The JSON has it under `handOvers`.
 
 With `--strict`, warnings also cause exit code 1. Lines that begin with `Not checked:` never do. The plan has these limits:
 
