@@ -178,7 +178,8 @@ for (const mode of ['iptables', 'nftables'] as const)
       await kubectl('-n traefik scale deployment traefik --replicas=3')
       await kubectl('-n traefik expose deployment traefik --port=80')
       await kubectl('-n traefik rollout status deployment/traefik --timeout=90s')
-      for (const script of readCommands('docs/reference/pinning.md', 'Give each node one ingress IP')) await openShell(cluster)(script)
+      for (const script of readCommands('docs/reference/pinning.md', 'Give each node one ingress IP'))
+        await openShell(cluster)(script)
       for (const { name } of lan.nodes) {
         const service = `-n traefik get service traefik-${name} -o jsonpath={.status.loadBalancer.ingress[0].ip}`
         const address = await kubectl.until('its address', service.split(' '), (text) => text.startsWith('192.'))
