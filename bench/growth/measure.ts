@@ -19,7 +19,8 @@ export interface Cost {
 
 type Work = (round: number) => unknown
 
-const REQUESTS = { warmUp: 10, measured: 30 }
+/** Each series of requests ends at the first of its two limits. */
+const REQUESTS = { warmUp: { count: 10, cpuMs: 500 }, measured: { count: 30, cpuMs: 1_000 } }
 const EDITS = { warmUp: 1, measured: 5 }
 /** The programs gather some of the work of an edit for up to a second. */
 const AFTER_EDIT_MS = 1_100
@@ -27,13 +28,14 @@ const AFTER_EDIT_MS = 1_100
 /** Returns the mean cost of a request that the controller answers. */
 export async function measureRequests(site: Site, send: Work): Promise<Cost> {
   const program = await site.controller()
-  for (let round = 0; round < REQUESTS.warmUp; round++) await send(round)
-  return measureProgram(site, program, async () => {
-    const cpuMs = await cpuMsDuring(program, async () => {
-      for (let round = 0; round < REQUESTS.measured; round++) await send(REQUESTS.warmUp + round)
-    })
-    return cpuMs / REQUESTS.measured
-  })
+  let round = 0
+  const sendSeries = async ({ count, cpuMs }: typeof REQUESTS.measured): Promise<number> => {
+    const [first, before] = [round, exactCpuMs(program)]
+    while (round - first < count && exactCpuMs(program) - before < cpuMs) await send(round++)
+    return (exactCpuMs(program) - before) / (round - first)
+  }
+  await sendSeries(REQUESTS.warmUp)
+  return measureProgram(site, program, () => sendSeries(REQUESTS.measured))
 }
 
 /** Returns the median cost of an edit with all that follows from it, less the cost of as long a time without an edit. */

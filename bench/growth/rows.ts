@@ -40,6 +40,7 @@ export interface Shape {
 
 interface Verdict {
   readonly allowed: boolean
+  readonly status?: { readonly code: number }
   readonly warnings?: readonly string[]
 }
 
@@ -84,7 +85,10 @@ async function askWebhook(site: Site, kind: AskedKind, key: string, patch: Plain
 
 /** Sends a dry run, which must be admitted, and warn only with `warns`. */
 async function review(site: Site, kind: AskedKind, key: string, patch: PlainObject, { warns = false } = {}): Promise<void> {
-  const verdict = await askWebhook(site, kind, key, patch, true)
+  const verdict = await eventually('a verdict', async () => {
+    const answer = await askWebhook(site, kind, key, patch, true)
+    return answer.status?.code !== 500 && answer // On a busy machine, the webhook's own list can time out.
+  })
   assert(verdict.allowed && 'warnings' in verdict === warns, JSON.stringify(verdict))
 }
 

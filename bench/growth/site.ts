@@ -23,6 +23,8 @@ import { serveApi } from './serve-api.ts'
 
 export const PORTS = { webhook: 9_443, metrics: 9_120 }
 const WITHIN_MS = 300_000
+/** `quietMs` must fit between two renewals of the Lease. */
+const AFTER_START = { minMs: 2_000, quietMs: 1_000 }
 const DAY_MS = 86_400_000
 const KEY_PAIR = await makeAuthority({ notBefore: Date.now() - DAY_MS, notAfter: Date.now() + DAY_MS })
 
@@ -113,7 +115,7 @@ export class Site {
   #startOnce(name: string, begin: () => Promise<Program>): Promise<Program> {
     const beginAndRest = async () => {
       const program = await begin()
-      await awaitRest(this.server, program, 3_000)
+      await awaitRest(this.server, program, AFTER_START.minMs, AFTER_START.quietMs)
       return program
     }
     const running = this.#running.get(name) ?? beginAndRest()
