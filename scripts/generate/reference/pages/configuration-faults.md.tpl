@@ -19,6 +19,7 @@ The controller validates pools, advertisements, BGP objects, reservations and qu
 
 - Pools, advertisements and BGP objects must be in Clarion's namespace.
 - Errors that existed before an edit do not count, so you can fix objects one by one.
+- An update that changes neither spec, labels nor Clarion's annotations is accepted. If the object is invalid, its errors come as warnings.
 - A change of a pool that takes IPs away from Services is accepted. Its warnings say what happens to them, as `clarion plan` does.
 - An edit that leaves a Service without an advertisement gets a warning. The deletion of an advertisement gets none.
 - While no controller answers, reservations, quotas and deletions are accepted unchecked. Other changes are refused.
