@@ -1,6 +1,6 @@
 /** Whole speakers start one after the other. IPs spread by the hash while the whole cluster is starting, and never later. */
 import { inElectionOrder } from '@clarion/core'
-import { RELEASED, whyNoRelease } from '@clarion/lab/cluster/release'
+import { earlierRelease, RELEASED, whyNoRelease } from '@clarion/lab/cluster/release'
 import { ipOf, rank } from '@clarion/lab/sim/speaker'
 import { expect, test } from '@jest/globals'
 import { followOwners } from './follow-owners.ts'
@@ -78,6 +78,8 @@ test('nothing spreads if the operator has turned failbacks off', async () => {
 })
 
 const withRelease = whyNoRelease() === undefined ? test : test.skip
+// On a fresh machine the build takes longer than a test may.
+if (withRelease === test) earlierRelease(console.error)
 
 withRelease(`nothing spreads beside a speaker of release ${RELEASED}`, async () => {
   const play = await bootThird(`released ${SECOND}`)
