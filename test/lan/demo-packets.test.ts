@@ -19,8 +19,10 @@ const OTHER_MODES = process.env.CLARION_LONG ? [[], ['--simulated'], ['--bgp']] 
 /** Sends one SYN to each host. */
 const DIAL =
   'for (const host of process.argv.slice(1)) (await import("node:net")).connect(7946, host); setImmediate(process.exit)'
-/** Prints the page's stream of views. */
-const FOLLOW_PAGE = 'for await (const bytes of (await fetch(process.argv[1] + "events")).body) process.stdout.write(bytes)'
+/** Prints what the page lists under "Needs attention", whenever that changes. */
+const FOLLOW_PAGE = `const input = (await import('node:stream')).Readable.fromWeb((await fetch(process.argv[1] + 'events')).body)
+for await (const line of (await import('node:readline')).createInterface({ input }))
+  if (line.includes('"needs"')) console.log(JSON.parse(line.slice('data:'.length)).needs.map((need) => need.state + ': ' + need.why).join('; '))`
 /** A browser that follows the redirect in the file that it is given, and saves the page beside itself. */
 const BROWSER = `#!${process.execPath}
 const fs = require('node:fs')
