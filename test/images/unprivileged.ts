@@ -37,7 +37,7 @@ export interface Unprivileged {
 /** The assembler, the linker and readelf come with the compiler. */
 export const IN_README = ['node', 'npm', 'npx', 'cc', 'c++', 'as', 'ld', 'readelf']
 const ON_EVERY_LINUX =
-  'sh cat chrt dirname env gzip ldd mkdir mount mv readlink rm sed setpriv setsid sleep tar true uname unshare'.split(' ')
+  'sh cat chrt dirname env gzip ldd mkdir mount mv nsenter readlink rm sed setpriv setsid sleep tar true uname unshare'.split(' ')
 
 /** Returns a folder with links to those of the programs that this machine has. */
 function linkPrograms(names: readonly string[], folder: string): string {
