@@ -70,3 +70,12 @@ test('a delayed Service is told when its IP goes', () => {
     { type: 'Warning', reason: 'PoolJustGone', message: expect.stringContaining('2030-01-02T00:00:00Z') },
   ])
 })
+
+test('a delayed loss gets a warning, unless an operator has confirmed it', () => {
+  const { effects, refuseAll } = start(1)
+  const delayed = { why: 'PoolJustGone', until: 10_000, because: 'so' }
+  refuseAll({ ...delayed, isConfirmed: true })
+  expect(effects).toEqual([])
+  refuseAll(delayed)
+  expect(effects).toMatchObject([{ reason: 'PoolJustGone' }])
+})
