@@ -206,8 +206,13 @@ export type KeptFromLoss = {
   /** Why the request that its owner has made meanwhile cannot be met. */
   readonly unmet?: Refusal | undefined
 } & (
-  // The release delay runs until this date, also if an operator has confirmed the loss in the edit's first seconds.
-  | { readonly why: 'PoolJustGone'; readonly until: number; readonly isConfirmed?: true }
+  | {
+      readonly why: 'PoolJustGone'
+      /** The release delay runs until this date. */
+      readonly until: number
+      /** An operator has confirmed the loss in the edit's first seconds. */
+      readonly isConfirmed?: true
+    }
   // An operator can confirm the loss with `token`. That also releases the other Services of its part, which `scope` names.
   | {
       readonly why: 'MassReleaseHeld'
