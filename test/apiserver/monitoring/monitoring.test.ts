@@ -28,7 +28,7 @@ import { type Prometheus, startPrometheus } from './monitoring-prometheus.ts'
 import { playStory, RECORDS, writeRecording } from './record-dashboard.ts'
 
 const program = findInPrometheus('prometheus')
-const MANUAL = join(import.meta.dirname, '..', '..', '..', 'docs', 'reference', 'prometheus.md')
+const MANUAL = join(import.meta.dirname, '..', '..', '..', 'docs', 'reference', 'troubleshooting.md')
 const READY_MS = 30_000
 /** Seconds between two scrapes: rates need several. */
 const EVERY = 1
