@@ -7,8 +7,8 @@
  *
  * `--shapes [--nodes 3,100,500,1000] [--metallb] [--released]` measures the cost at rest and with many nodes instead. `--released` adds the last release.
  * `--edits [--services 1000] [--rounds 3] [--beside COMMIT]` measures only a restart, an edit of the pool and a change of leader, by
- * default beside the last release. `--commands` takes the same options, and times each command of `clarion` instead,
- * or with `--peers 300` those about BGP.
+ * default beside the last release. `--assigning` and `--commands` take the same options. The first times one new Service and
+ * many pending ones. The second times each command of `clarion`, or with `--peers 300` those about BGP.
  */
 
 import { earlierRelease } from '@clarion/lab/cluster/release'
@@ -17,13 +17,14 @@ import { kubernetesBinaries } from '../test/apiserver/kubernetes/binaries.ts'
 import { metallbModule } from '../test/apiserver/metallb/module.ts'
 import { readOptions } from './cluster/options.ts'
 
-const { metallb, released, shapes, edits, commands, beside } = readOptions(process.argv.slice(2))
+const { metallb, released, shapes, edits, assigning, commands, beside } = readOptions(process.argv.slice(2))
 await continueIsolated(async () => {
   await kubernetesBinaries(console.log)
   if (released) earlierRelease(console.log)
-  if (edits || commands) earlierRelease(console.log, beside)
+  if (edits || assigning || commands) earlierRelease(console.log, beside)
   if (metallb) await metallbModule(console.log)
 })
 if (edits) await import('./cluster/edits.ts')
+else if (assigning) await import('./cluster/assigning.ts')
 else if (commands) await import('./cluster/commands.ts')
 else await import(shapes ? './cluster/shapes/measure.ts' : './cluster/measure.ts')

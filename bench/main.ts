@@ -19,7 +19,7 @@ const given = process.argv.slice(2).filter((word) => word !== '--save')
 const ALONE = ['failover', 'bgp', 'connections', 'year']
 /** These options have a file of results of their own. */
 const VARIANTS: Readonly<Record<string, readonly string[]>> = {
-  cluster: ['--shapes', '--edits', '--commands', '--metallb'],
+  cluster: ['--shapes', '--edits', '--assigning', '--commands', '--metallb'],
   growth: ['--profile'],
 }
 const first = ALONE.includes(given[0] ?? '') ? 1 : given.findIndex((word) => word.startsWith('-'))

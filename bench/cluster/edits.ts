@@ -1,17 +1,15 @@
 /** A restart of the controller, an edit of its pool and a change of leader, beside an earlier release. The two take turns at one API server. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { earlierRelease } from '@clarion/lab/cluster/release'
-import { summarize } from '@clarion/lab/judges/measure'
 import type { Program } from '@clarion/lab/machine/processes'
 import { exactCpuMs } from '@clarion/lab/machine/usage'
 import { runIp } from '../../test/lan/link/cable.ts'
+import { type Sample, tableBeside } from './beside.ts'
 import { readOptions } from './options.ts'
 import { quiet } from './requests.ts'
 import { BENCH_POOL, createService, createServices, deleteService, MERGE, well } from './services.ts'
 import { openSetting, type Setting, SYSTEM, stop } from './setting.ts'
-import { table } from './table.ts'
 
-const GOAL = 1.1
 const POOL_PATH = `/apis/metallb.io/v1beta1/namespaces/${SYSTEM}/ipaddresspools/${BENCH_POOL}`
 const EDITS_PER_ROUND = 3
 const WITHIN_MS = 1_800_000
@@ -19,11 +17,6 @@ const WITHIN_MS = 1_800_000
 const PASS_MS = 2_000
 const STANDS_BY_MS = 12_000
 const STOPS_WRITING_MS = 50
-
-interface Sample {
-  readonly what: string
-  readonly ms: number
-}
 
 /** Returns the milliseconds from `begun` until the Service `waiting` has an address, and deletes it. */
 async function awaitServed({ watch, admin }: Setting, begun: number): Promise<number> {
@@ -90,14 +83,4 @@ try {
 } finally {
   await setting.end()
 }
-const rows = [...new Set(ours.map(({ what }) => what))].map((what) => {
-  const median = (samples: readonly Sample[]) => summarize(samples.flatMap((one) => (one.what === what ? one.ms : []))).p50
-  const [now, before] = [median(ours), median(released)]
-  return [
-    what,
-    `${now.toFixed(0)} ms`,
-    `${before.toFixed(0)} ms`,
-    `${(now / before).toFixed(2)}${now / before > GOAL ? ', missed' : ''}`,
-  ]
-})
-console.log(table([[`medians with ${services} Services`, 'this commit', beside, `ratio (goal: ${GOAL.toFixed(2)})`], ...rows]))
+console.log(tableBeside(`medians with ${services} Services`, ours, beside, released))

@@ -11,11 +11,13 @@ export interface Options {
   readonly onlyFailures: boolean
   /** Measures only a restart and an edit of the pool, beside an earlier release. */
   readonly edits: boolean
+  /** Measures only one new Service and many pending ones, beside an earlier release. */
+  readonly assigning: boolean
   /** Measures only the commands of `clarion`, beside an earlier release. */
   readonly commands: boolean
   /** With `commands`, the number of nodes with a BGPPeer each. Only the commands about BGP are then measured. */
   readonly peers: number
-  /** The commit of the release that `edits` and `commands` compare with. */
+  /** The commit of the release that `edits`, `assigning` and `commands` compare with. */
   readonly beside: string
   /** Measures the cost in clusters of these sizes, in place of many Services. */
   readonly shapes: boolean
@@ -31,6 +33,7 @@ export function readOptions(argv: readonly string[]): Options {
     metallb: { type: 'boolean' },
     'only-failures': { type: 'boolean' },
     edits: { type: 'boolean' },
+    assigning: { type: 'boolean' },
     commands: { type: 'boolean' },
     peers: { type: 'string' },
     beside: { type: 'string' },
@@ -46,6 +49,7 @@ export function readOptions(argv: readonly string[]): Options {
     metallb: values.metallb ?? false,
     onlyFailures: values['only-failures'] ?? false,
     edits: values.edits ?? false,
+    assigning: values.assigning ?? false,
     commands: values.commands ?? false,
     peers: values.peers === undefined ? 0 : atLeastOne('peers', values.peers),
     beside: values.beside ?? RELEASED,

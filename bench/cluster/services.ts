@@ -76,7 +76,7 @@ export async function createServices(ask: BareClient, count: number): Promise<re
 /** Removes all traces of earlier addresses. */
 export async function takeBackAll(ask: BareClient, names: readonly string[]): Promise<void> {
   await well(ask, 'DELETE', CLAIMS)
-  const nothing = { metadata: { annotations: { 'metallb.io/ip-allocated-from-pool': null } }, status: { loadBalancer: null } }
+  const nothing = { metadata: { annotations: null }, status: { loadBalancer: null, conditions: null } }
   await each(
     names,
     WRITTEN_AT_ONCE,
