@@ -12,7 +12,7 @@ import type { PoolView, ServiceKey } from '../facts.ts'
 import type { Reservation, Reserved } from '../reserve/reservations.ts'
 import { compareSpans, countAddresses, parseSpan, type Span, spanOf, spanOfCidr, spansWithin, subtractSpans } from '../span.ts'
 import type { AddressIndex, Holding } from './address-index.ts'
-import type { Available } from './available.ts'
+import type { Available, AvailableByPool } from './available.ts'
 
 /** The state `cluster` means that nodes, pods, cluster IPs or spec.externalIPs use the address, so it is assigned last. */
 export const ADDRESS_STATES = ['used', 'reserved', 'excluded', 'cool-down', 'cluster', 'free'] as const
@@ -56,7 +56,7 @@ export interface AddressPlan {
 }
 
 /** Builds the address plan, in O(n log n) for n addresses in use. */
-export function planAddresses(index: AddressIndex): AddressPlan {
+export function planAddresses(index: AddressIndex, availableByPool: AvailableByPool = index.findAvailable()): AddressPlan {
   const { reserved } = index.constraints
   // A reserved address stays `reserved` during an ordinary cooldown, because it is no more available to other Services than before.
   // One that another machine has is shown as that, until it is excluded.
@@ -66,7 +66,7 @@ export function planAddresses(index: AddressIndex): AddressPlan {
   const heldIn = (pool: string | undefined) =>
     (held.get(pool) ?? []).map((holding) => stretchOfHolding(holding, reserved)).sort(compareSpans)
   return {
-    pools: Array.from(index.findAvailable(), ([{ view }, available]) => ({
+    pools: Array.from(availableByPool, ([{ view }, available]) => ({
       ...planPool(view, heldIn(view.name), reserved),
       available,
     })),
