@@ -21,6 +21,7 @@ const ALONE = ['failover', 'bgp', 'connections', 'year']
 const VARIANTS: Readonly<Record<string, readonly string[]>> = {
   cluster: ['--shapes', '--edits', '--assigning', '--commands', '--metallb'],
   growth: ['--profile'],
+  idle: ['--metallb'],
 }
 const first = ALONE.includes(given[0] ?? '') ? 1 : given.findIndex((word) => word.startsWith('-'))
 const wanted = first < 0 ? given : given.slice(0, first)
