@@ -116,8 +116,11 @@ describe('a token', () => {
     expect(start([of(from, 1), of(from, 9, YOUNG)]).hold?.token).toBe(start([of(from, 1)]).hold?.token)
   })
 
-  test('outlasts a Service that has turned established since, if ranges cause the loss', () => {
-    expect(start([...three, of('lab', 9)], token).hold).toBeUndefined()
+  test.each([
+    ['has got an IP of the range', {}],
+    ['has requested an IP of the range', { ask: ['192.0.2.9'] }],
+  ])('does not cover a newer Service that %s, and is established by now', (_, more) => {
+    expect(start([...three, of('lab', 9, more)], token).hold?.lost.size).toBe(4)
   })
 
   test('does not cover a later mistake in the labels', () => {

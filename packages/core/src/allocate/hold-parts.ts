@@ -15,8 +15,6 @@ import { planOrder } from './plan.ts'
 
 export interface HoldPart {
   readonly token: string
-  /** The token, and the others that confirm this part too, because they may have been printed for it earlier. */
-  readonly accepts: () => readonly string[]
   /** Names the Services of the part for a message, such as "the held Services of pool lan". */
   readonly scope: string
   readonly losses: readonly Loss[]
@@ -48,7 +46,8 @@ export function divideLosses(losses: readonly Loss[], ranges: readonly string[],
 
 /**
  * If ranges cause the losses, they also decide which Services are in the part, so one assignment identifies it. The token has that of the
- * established Service which is released last, and so outlasts young Services and a restart in the middle of the release.
+ * newest established Service, so it outlasts young Services, and is void once a Service that its operator may not know is established.
+ * That Service is released last, so that the token also outlasts a restart in the middle of the release.
  *
  * But a mistyped label can add a Service to a part at any time, and without pools every new IP does. Such a token hashes all assignments.
  */
@@ -59,13 +58,11 @@ function createPart(losses: readonly Loss[], edit: string, { noPools, hash }: Pa
   const signers = established.length > 0 ? established : losses
   const { scope = '', isByLabels = false } = losses[0]?.part ?? {}
   const common = { scope: noPools ? 'all Services' : scope, losses, needsConfirmation: established.length > 0 }
-  if (noPools || isByLabels) {
-    const token = sign(signers)
-    return { ...common, token, accepts: () => [token], last: undefined }
-  }
+  if (noPools || isByLabels) return { ...common, token: sign(signers), last: undefined }
   const order = planOrder(new Map(signers.map(({ service }) => [service.key, service])))
-  const last = signers.reduce((a, b) => (order(a.service.key, b.service.key) < 0 ? b : a))
-  return { ...common, token: sign([last]), accepts: () => signers.map((loss) => sign([loss])), last: last.service.key }
+  const compareAge = ({ service: a }: Loss, { service: b }: Loss) => a.created - b.created || order(a.key, b.key)
+  const newest = signers.reduce((a, b) => (compareAge(a, b) < 0 ? b : a))
+  return { ...common, token: sign([newest]), last: newest.service.key }
 }
 
 /** Identifies one assignment: the Service with its uid, its addresses, and their AddressClaims. */
@@ -97,5 +94,5 @@ export function findConfirmed(
   const tokens = new Set(annotation?.match(TOKENS))
   if (tokens.size === 0) return new Set()
   if (tokens.has(summarize(parts, context))) return new Set(parts)
-  return new Set(parts.filter((part) => tokens.has(part.token) || part.accepts().some((token) => tokens.has(token))))
+  return new Set(parts.filter((part) => tokens.has(part.token)))
 }
