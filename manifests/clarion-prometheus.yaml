@@ -3062,7 +3062,8 @@ spec:
             summary: 'pool {{ $labels.pool }} has no free {{ $labels.family }} address'
             description: 'Every {{ $labels.family }} address of pool {{ $labels.pool }} is in use or set aside. New Services wait. `clarion addresses {{ $labels.pool }}` lists who has them.'
             runbook_url: docs/monitoring.md#metallbaddresspoolexhausted
-        # Each of these ends where the next begins, so that a pool has one alert for each family.
+        # Each of these ends where the next begins, so that a pool has one alert for each family. The last one lasts until the alert above
+        # fires, because a busy pool can be exhausted again and again, and never for a whole minute.
         - alert: MetalLBAddressPoolUsage75Percent
           expr: max by (namespace, pool, family, job) (clarion_pool_use_ratio{pool!~""}) * 100 > 75 <= 85
           labels: {severity: warning}
@@ -3078,7 +3079,7 @@ spec:
             description: '{{ $value | printf "%.0f" }} % of the {{ $labels.family }} addresses of pool {{ $labels.pool }} are in use or in a strict cool-down.'
             runbook_url: docs/monitoring.md#metallbaddresspoolusage
         - alert: MetalLBAddressPoolUsage95Percent
-          expr: max by (namespace, pool, family, job) (clarion_pool_use_ratio{pool!~""}) * 100 > 95 unless max by (namespace, pool, family, job) (clarion_pool_use_ratio{pool!~""}) >= 1
+          expr: max by (namespace, pool, family, job) (clarion_pool_use_ratio{pool!~""}) * 100 > 95 unless on (namespace, pool, family) ALERTS{alertname="MetalLBAddressPoolExhausted", alertstate="firing"}
           labels: {severity: critical}
           annotations:
             summary: 'pool {{ $labels.pool }} is more than 95 % full in {{ $labels.family }}'

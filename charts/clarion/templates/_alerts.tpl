@@ -291,7 +291,7 @@
 {{- if gt (float64 .percent) $percent }}{{ $next = minf $next .percent }}{{ end }}
 {{- end }}
 - alert: MetalLBAddressPoolUsage{{ .percent }}Percent
-  expr: max by (namespace, pool, family, job) (clarion_pool_use_ratio{pool!~{{ $.Values.prometheus.prometheusRule.addressPoolUsage.excludePools | quote }}}) * 100 > {{ .percent }}{{ if lt $next 100.0 }} <= {{ $next }}{{ else if $.Values.prometheus.prometheusRule.addressPoolExhausted.enabled }} unless max by (namespace, pool, family, job) (clarion_pool_use_ratio{pool!~{{ $.Values.prometheus.prometheusRule.addressPoolExhausted.excludePools | quote }}}) >= 1{{ end }}
+  expr: max by (namespace, pool, family, job) (clarion_pool_use_ratio{pool!~{{ $.Values.prometheus.prometheusRule.addressPoolUsage.excludePools | quote }}}) * 100 > {{ .percent }}{{ if lt $next 100.0 }} <= {{ $next }}{{ else }} unless on (namespace, pool, family) ALERTS{alertname="MetalLBAddressPoolExhausted", alertstate="firing"}{{ end }}
   {{- with .labels }}
   labels:
     {{- toYaml . | nindent 4 }}

@@ -71,14 +71,11 @@ function each(rule: PlainObject): string {
   return `{{- if ${value}.enabled }}\n{{- range ${value}.thresholds }}\n${FIND_NEXT}\n${text}{{- end }}\n{{- end }}\n`
 }
 
-/** The highest threshold ends at the alert about an exhausted pool, but only where that is on. */
+/** The highest threshold ends as that of the source does: when the alert about an exhausted pool fires. */
 function upperBound(): string {
-  const value = `$${PLACE}.addressPoolExhausted`
-  const exhausted = withoutExcludedPools(
-    String(alertRules().find(({ alert }) => alert === 'MetalLBAddressPoolExhausted')?.expr),
-    value,
-  )
-  return `{{ if lt $next 100.0 }} <= {{ $next }}{{ else if ${value}.enabled }} unless ${exhausted}{{ end }}`
+  const highest = alertRules().findLast(({ alert }) => USAGE.test(String(alert)))
+  const [unlessExhausted] = / unless .*/.exec(String(highest?.expr)) ?? []
+  return `{{ if lt $next 100.0 }} <= {{ $next }}{{ else }}${unlessExhausted}{{ end }}`
 }
 
 function withoutExcludedPools(text: string, value: string): string {

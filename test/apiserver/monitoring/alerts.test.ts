@@ -131,6 +131,14 @@ describe('the alerts', { skip: promtool === undefined ? NO_PROMETHEUS : false },
       check('test', 'rules', 'pool.yaml')
     })
   }
+  test('a pool that is exhausted again and again, each time for less than a minute, has an alert at all times', () => {
+    const input_series = [{ series: 'clarion_pool_use_ratio{pool="lan",family="ipv4"}', values: '0.9 1 1 0.9 1 1 0.9' }]
+    const [expr, exp_samples] = ['count(ALERTS{pool="lan",alertstate="firing"})', [{ labels: '{}', value: 1 }]]
+    const promql_expr_test = [0, 30, 60, 90, 120, 150, 180].map((seconds) => ({ expr, eval_time: `${seconds}s`, exp_samples }))
+    const tests = [{ interval: '30s', input_series, promql_expr_test }]
+    writeFileSync(join(folder, 'busy.yaml'), stringify({ rule_files: ['rules.yaml'], evaluation_interval: '30s', tests }))
+    check('test', 'rules', 'busy.yaml')
+  })
   for (const [cluster, lateMs, alerts] of [
     ['a healthy simulated cluster', 2, []],
     ['one whose timers are 60 ms late', 60, ['ClarionHeartbeatsLate']],
