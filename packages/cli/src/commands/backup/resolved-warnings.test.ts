@@ -28,6 +28,15 @@ test('a restore does not miss the objects that it creates', () => {
   expect(filter(VIP, [OUTSIDE])).toEqual([])
 })
 
+test('nor does it if the webhook adds which nodes are affected', () => {
+  const spec = { communities: ['edge'], nodeSelectors: [{ matchLabels: { rack: 'a' } }] }
+  const ofRack = saved('metallb.io/v1beta1', 'BGPAdvertisement', 'rack', spec)
+  const community = saved('metallb.io/v1beta1', 'Community', 'all', { communities: [{ name: 'edge', value: '64512:1' }] })
+  const warning = 'BGPAdvertisement/rack, spec.communities[0]: no Community defines "edge" (this affects only n1)'
+  expect(createWarningFilter(clusterOf({}), [POOL, community, ofRack], 0)(ofRack, [warning])).toEqual([])
+  expect(createWarningFilter(clusterOf({}), [POOL, ofRack], 0)(ofRack, [warning])).toEqual([warning])
+})
+
 test('it does miss those that it leaves out', () => {
   const filter = createWarningFilter(clusterOf({}), [VIP, L2, BGP], 0)
   expect([filter(L2, [NO_RACK]), filter(BGP, [NO_TOR]), filter(VIP, [OUTSIDE])]).toEqual([[NO_RACK], [NO_TOR], [OUTSIDE]])

@@ -28,8 +28,9 @@ export function createWarningFilter(
   return (entry, warnings) => (warnings.length === 0 ? warnings : without(warnings, listResolved(entry)))
 }
 
+/** A text can be longer than the one that it matches, because the webhook adds which nodes a problem affects. */
 const without = (texts: readonly string[], others: readonly string[]): readonly string[] =>
-  texts.filter((text) => !others.includes(text))
+  texts.filter((text) => !others.some((other) => text === other || text.startsWith(`${other} (`)))
 
 function listProblems(config: ConfigObjects): readonly string[] {
   const result = readConfig(config)
