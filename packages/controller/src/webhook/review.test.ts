@@ -1,5 +1,6 @@
 import { readConfig } from '@clarion/core'
 import { type ConfigItem, configObjectsOf, NO_LISTS, readConfigItem, withItem } from '@clarion/kube'
+import { systemClock } from '@clarion/program'
 import { describe, expect, test } from '@jest/globals'
 import fc from 'fast-check'
 import { virtualClock } from 'memberlist-ts'
@@ -11,21 +12,21 @@ test('every request gets a list that began after it, and few lists serve many re
     fc.asyncProperty(fc.array(command, { maxLength: 40 }), async (commands) => {
       let world = 0
       let begun = 0
+      const clock = virtualClock()
       const running: (() => void)[] = []
       const read = batched(() => {
         begun++
         expect(running).toEqual([])
         const seen = world
         return new Promise<number>((resolve) => running.push(() => resolve(seen)))
-      })
-      const settled = () => new Promise<void>((resolve) => setImmediate(resolve))
+      }, clock)
       const answers: Promise<void>[] = []
       for (const each of [...commands, 'finish', 'finish'] as const) {
         const now = world
         if (each === 'change') world++
         if (each === 'ask') answers.push(read().then((seen) => expect(seen).toBeGreaterThanOrEqual(now)))
         if (each === 'finish') running.shift()?.()
-        await settled()
+        await clock.pass(0)
       }
       await Promise.all(answers)
       expect(begun).toBeLessThanOrEqual(commands.filter((each) => each === 'finish').length + 2)
@@ -36,9 +37,31 @@ test('every request gets a list that began after it, and few lists serve many re
 test('a list that fails fails only the requests that waited for it', async () => {
   const results = [Promise.reject(new Error('no')), Promise.resolve('yes')]
   for (const result of results) result.catch(() => {})
-  const read = batched(() => results.shift() ?? Promise.resolve('more'))
+  const read = batched(() => results.shift() ?? Promise.resolve('more'), systemClock)
   await expect(Promise.all([read(), read()])).rejects.toThrow('no')
   expect(await read()).toBe('yes')
+})
+
+test('the next list begins after the reviews of the last one, so that they do not use up its timeout', async () => {
+  const order: string[] = []
+  const lists = [Promise.withResolvers<void>(), Promise.withResolvers<void>()]
+  const hasBegun = Promise.withResolvers<void>()
+  const pending = lists.values()
+  const read = batched(async () => {
+    order.push('list')
+    hasBegun.resolve()
+    await pending.next().value?.promise
+  }, systemClock)
+  const review = async (name: string) => {
+    await Promise.all([read()].map(async (list) => [await list])) // The reviewer awaits its lists in this way.
+    order.push(name)
+  }
+  const first = review('first')
+  await hasBegun.promise
+  const second = review('second')
+  for (const { resolve } of lists) resolve()
+  await Promise.all([first, second])
+  expect(order).toEqual(['list', 'first', 'list', 'second'])
 })
 
 test('a stored object that cannot be read may lose its finalizers, but not get another spec', async () => {
