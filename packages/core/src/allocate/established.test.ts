@@ -32,6 +32,7 @@ describe('a Service', () => {
 describe('the origin of a new address', () => {
   const assigned = { status: 'True', reason: 'Assigned', message: '' } as const
   const pinned = service({ name: 'web', ask: [IP] }).request
+  const markedAgo = (ms: number) => ({ ips: [IP], newIps: { ips: [IP], at: NOW - ms, declined: [] } })
 
   test.each<[string, ServiceView, ClaimView[], string | undefined]>([
     ['of a new Service', aged(MINUTE), [], undefined],
@@ -46,5 +47,13 @@ describe('the origin of a new address', () => {
     ['after the move of a restored Service', aged(0, { ips: [ip('192.0.2.9')] }), [claimOf('backup')], 'backup'],
   ])('%s', (_, view, own, origin) => {
     expect(findOrigin(IP, view, own, NOW)).toBe(origin)
+  })
+
+  test.each<[string, ServiceView, ClaimView[], string | undefined]>([
+    ['a first one that is still probed', aged(HOUR, markedAgo(1_000)), [claimOf('first')], 'first'],
+    ['a first one whose mark has expired', aged(HOUR, markedAgo(MINUTE)), [claimOf('first')], undefined],
+    ['one that is probed after a move', aged(HOUR, markedAgo(1_000)), [claimOf()], undefined],
+  ])('that replaces %s', (_, view, own, origin) => {
+    expect(findOrigin(ip('192.0.2.9'), view, own, NOW)).toBe(origin)
   })
 })

@@ -10,6 +10,7 @@
  */
 import type { Ip } from '@clarion/inet'
 import type { ClaimView, Holder, ServiceView } from '../facts.ts'
+import { findNewIps, REPLACE_WITHIN_MS } from '../new-ips.ts'
 
 const ESTABLISHED_AFTER_MS = 3_600_000
 /** Clocks differ by less than this unless one is wrong. And an address that comes this soon is as old as its Service. */
@@ -31,9 +32,16 @@ export function findOrigin(address: Ip, service: ServiceView, own: readonly Clai
   // Some backup tools restore the status too. It then shows an assignment of ours that has no claim.
   const isRestored = formerIps?.includes(address) || (ips.includes(address) && assignedCondition?.reason === 'Assigned')
   if (isRestored || own.some((claim) => isFromBackup(claim, service))) return 'backup'
+  if (isSearchingFirstAddress(service, own, now)) return 'first'
   // A Service that requests its IP may have had it from another load balancer, which has emptied the status.
   const isFirst = ips.length === 0 && allocatedFromPool === undefined && request.ips.length === 0
   return isFirst && now - service.created > TOLERANCE_MS ? 'first' : undefined
+}
+
+/** Whether the Service's first address is still being probed. If the speakers decline it, no client has used it, so the next is first too. */
+function isSearchingFirstAddress(service: ServiceView, own: readonly ClaimView[], now: number): boolean {
+  const probed = findNewIps(service, REPLACE_WITHIN_MS, now)
+  return own.some((claim) => probed.includes(claim.address) && originAt(claim, service) === 'first')
 }
 
 function isFromBackup(claim: ClaimView, service: ServiceView): boolean {
