@@ -5,6 +5,7 @@ import { compareIps } from '../sorted.ts'
 import type { AddressIndex } from './address-index.ts'
 import type { AllocationRequest } from './decision.ts'
 import { whyNotGain } from './gain.ts'
+import { whyOfNode } from './precedence.ts'
 import { isHeldBy } from './sharing.ts'
 
 /**
@@ -33,7 +34,9 @@ export function addressesFor(
   // `reserved.keptFor` has the addresses that NetBox records for this name, in records with data of a person or of a former cluster.
   const inherited = [...former, ...inCooldown, ...index.constraints.reserved.keptFor(key)]
   const restored = index.restores.addressesFor(service, now).filter((ip) => whyNotGain(ip, service, index, now) === undefined)
-  const own = new Set([...claimed, ...planned, ...service.ips.toSorted(compareIps), ...restored])
+  // K3s' ServiceLB leaves the addresses of all nodes in the status. If the Service cannot keep that list, it must not keep one node's address.
+  const shown = service.ips.filter((ip) => whyOfNode(ip, service, index.pools) === undefined).sort(compareIps)
+  const own = new Set([...claimed, ...planned, ...shown, ...restored])
   return {
     own: [...own].filter(mayHold),
     inherited: inherited.filter((ip) => mayHold(ip) && whyNotGain(ip, service, index, now) === undefined),

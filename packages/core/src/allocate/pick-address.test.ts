@@ -80,6 +80,12 @@ describe('addresses that are probably taken', () => {
     expect(site.create('old', { ask: ['192.0.2.4'], ips: ['192.0.2.4'] })).toBe('192.0.2.4')
   })
 
+  test('a Service keeps none of the nodes’ addresses that K3s has listed in its status', () => {
+    const nodes = ['192.0.2.3', '192.0.2.4']
+    expect(open([lan('192.0.2.2-192.0.2.9')], { nodes }).create('traefik', { ips: nodes })).toBe('192.0.2.2')
+    expect(open([lan('192.0.2.3-192.0.2.4')], { nodes }).create('traefik', { ips: nodes })).toBe('192.0.2.3')
+  })
+
   test('come after the addresses of the next pool', () => {
     const site = open([lan('192.0.2.1/32'), poolObject('other', ['198.51.100.1/32'])], { nodes: ['192.0.2.3'] })
     expect([site.create('a'), site.create('b')]).toEqual(['198.51.100.1', '192.0.2.1'])
