@@ -23,8 +23,11 @@ export const WITHHOLD_WITHIN_MS = 60_000
 /** A mark from further in the future is forged, or a clock is wrong. It is ignored, because it would not end in time. */
 const MAX_CLOCK_SKEW_MS = 15_000
 
-/** A search declines at most so many IPs. The next one is announced without asking. */
-export const MAX_DECLINED = 9
+/**
+ * A search declines at most so many IPs. The next one is announced without asking. The number suffices for the devices of a home, to which
+ * a DHCP server may have leased the pool's first IPs.
+ */
+export const MAX_DECLINED = 29
 
 /** Whether a mark with the time `at` is younger than `ms`. */
 export function isWithin(ms: number, at: number, now: number): boolean {

@@ -11,6 +11,7 @@ const open = (options?: SiteOptions) => new Site({ nodes: ['n1', 'n2'], ...optio
 const markOf = ({ sim }: Site, name: string) => at(sim.api.admin.get('Service', `shop/${name}`), 'metadata', 'annotations', MARK)
 const requesting = (ip: string) => ({ annotations: { 'metallb.io/loadBalancerIPs': ip } })
 const sharing = (port: number) => ({ annotations: { 'metallb.io/allow-shared-ip': 'key' }, spec: { ports: [{ port }] } })
+const PORTS = [53, 80, 443]
 const WHOLE_POOL = upTo(128, 159).map(v4)
 
 describe('a machine has the IP that the controller chooses', () => {
@@ -69,6 +70,43 @@ describe('a machine has the IP that the controller chooses', () => {
     expect([site.servedAt('web'), site.servedAt('dns'), [...site.announced.keys()]]).toEqual([[v4(129)], [v4(129)], [v4(129)]])
   })
 
+  test.each([
+    [300, 0],
+    [150, 450],
+  ])('sharers return to no declined IP while writes take %i ms, and they come %i ms apart', async (admissionMs, gapMs) => {
+    const site = await open()
+    for (const ip of upTo(128, 131).map(v4)) site.addMachine([ip])
+    site.sim.api.network.faults = { admissionMs }
+    for (const port of PORTS) {
+      site.create(`s${port}`, sharing(port))
+      if (gapMs > 0) await site.sim.after(gapMs)
+    }
+    await site.sim.after(10_000)
+    expect(PORTS.flatMap((port) => site.servedAt(`s${port}`))).toEqual(PORTS.map(() => v4(132)))
+    expect([...site.announced.keys()]).toEqual([v4(132)])
+  })
+
+  test('it stays reported if one Service leaves it just as another arrives', async () => {
+    const site = await open()
+    const { admin } = site.sim.api
+    site.addMachine([v4(128), v4(129)])
+    site.sim.stopController()
+    const assign = (name: string, ip: string) => {
+      const uid = site.sim.facts.services.get(`shop/${name}`)?.uid
+      const mark = JSON.stringify({ uid, ips: [ip], at: new Date(site.sim.clock.now()).toISOString() })
+      admin.patchStatus('Service', `shop/${name}`, { loadBalancer: { ingress: [{ ip }] } })
+      admin.patch('Service', `shop/${name}`, { metadata: { annotations: { [MARK]: mark } } })
+    }
+    for (const name of ['web', 'dns']) site.create(name)
+    await site.sim.after(100)
+    assign('web', v4(128))
+    await site.sim.after(1_000)
+    assign('web', v4(129))
+    assign('dns', v4(128))
+    await site.sim.after(1_000)
+    expect([...(site.sim.facts.declines?.keys() ?? [])].sort()).toEqual([v4(128), v4(129)])
+  })
+
   test.each(['n1', 'n2'])('it is a virtual IP on node %s', async (node) => {
     const site = await open()
     site.addVirtualIp(node, v4(128))
@@ -85,6 +123,22 @@ describe('a machine has the IP that the controller chooses', () => {
     site.create('web')
     await site.sim.after(1_000)
     expect(site.servedAt('web')).toEqual([v4(101)])
+  })
+
+  test('it has nine IPs of the pool, as a server with aliases or a Wi-Fi repeater may', async () => {
+    const site = await open()
+    site.addMachine(upTo(128, 136).map(v4))
+    site.create('web')
+    await site.sim.after(5_000)
+    expect([site.servedAt('web'), [...site.announced.keys()]]).toEqual([[v4(137)], [v4(137)]])
+  })
+
+  test('twenty machines have the first IPs, as the leases of a DHCP server do', async () => {
+    const site = await open()
+    for (const ip of upTo(128, 147).map(v4)) site.addMachine([ip])
+    site.create('web')
+    await site.sim.after(10_000)
+    expect([site.servedAt('web'), [...site.announced.keys()]]).toEqual([[v4(148)], [v4(148)]])
   })
 
   test('the speakers start only after the assignment', async () => {
@@ -170,6 +224,29 @@ describe('the IP is announced although a machine answers', () => {
     expect(site.servedAt('web')).toEqual([v4(128)])
   })
 
+  test('without a warning, if the pool has nothing but the IPs of nodes', async () => {
+    const site = await open({ pool: [`${v4(1)}-${v4(2)}`] })
+    site.publishNodeIps()
+    await site.sim.after(1_000)
+    site.create('web')
+    await site.sim.after(1_000)
+    expect([site.servedAt('web'), site.warnings().filter((text) => text.startsWith('Address'))]).toEqual([[v4(1)], []])
+  })
+
+  test('if a reservation lists the IPs of nodes', async () => {
+    const site = await open({ pool: [`${v4(1)}-${v4(20)}`] })
+    site.publishNodeIps()
+    await site.sim.after(1_000)
+    const spec = { mode: 'Static', addresses: [`${v4(1)}-${v4(2)}`], autoBind: [{ namespace: 'shop', name: 'web' }] }
+    site.sim.api.write(
+      'nodes.yaml',
+      stringify({ apiVersion: 'clarion.dev/v1alpha1', kind: 'AddressReservation', metadata: { name: 'nodes' }, spec }),
+    )
+    site.create('web')
+    await site.sim.after(1_000)
+    expect(site.servedAt('web')).toEqual([v4(1)])
+  })
+
   test('if no other is free', async () => {
     const site = await open({ pool: [`${v4(128)}/32`] })
     site.addMachine([v4(128)])
@@ -182,22 +259,22 @@ describe('the IP is announced although a machine answers', () => {
     ])
   })
 
-  test('if it is the tenth that machines have', async () => {
+  test('if it is the thirtieth that machines have', async () => {
     const site = await open()
     for (const ip of WHOLE_POOL) site.addMachine([ip])
     site.create('web')
-    await site.sim.after(5_000)
-    expect([site.servedAt('web'), site.announced.size]).toEqual([[v4(137)], 1])
+    await site.sim.after(15_000)
+    expect([site.servedAt('web'), site.announced.size]).toEqual([[v4(157)], 1])
   })
 
-  test('if a proxy has answered for three IPs, and then no further Service moves', async () => {
+  test('if a proxy has answered for ten IPs, and then no further Service moves', async () => {
     const site = await open()
     site.addMachine(WHOLE_POOL)
     for (const name of ['web', 'dns']) {
       site.create(name)
-      await site.sim.after(2_000)
+      await site.sim.after(5_000)
     }
-    expect([site.servedAt('web'), site.servedAt('dns')]).toEqual([[v4(130)], [v4(131)]])
+    expect([site.servedAt('web'), site.servedAt('dns')]).toEqual([[v4(137)], [v4(138)]])
   })
 
   test('at once, if Services share the IP that a proxy answers for', async () => {
@@ -209,15 +286,24 @@ describe('the IP is announced although a machine answers', () => {
     expect([53, 80, 443].map((port) => site.servedAt(`s${port}`).length)).toEqual([1, 1, 1])
   })
 
+  test('and sharers stay together, although the cool-downs of their declined IPs begin late', async () => {
+    const site = await open()
+    site.addMachine(WHOLE_POOL)
+    site.sim.api.network.faults = { admissionMs: 150 }
+    for (const port of PORTS) site.create(`s${port}`, sharing(port))
+    await site.sim.after(12_000)
+    expect(PORTS.flatMap((port) => site.servedAt(`s${port}`))).toEqual(PORTS.map(() => v4(137)))
+  })
+
   test('if a proxy answers for it, while the other family is still searched', async () => {
     const site = await open({ nodes: ['n1'] })
     site.addMachine(WHOLE_POOL)
     site.addMachine([v6(128)])
     site.create('first')
-    await site.sim.after(2_000)
+    await site.sim.after(5_000)
     site.create('web', { spec: DUAL, hasPod: false })
     await site.sim.after(2_000)
-    expect(site.ipsOf('web')).toEqual([v4(131), v6(129)])
+    expect(site.ipsOf('web')).toEqual([v4(138), v6(129)])
   })
 
   test.each([

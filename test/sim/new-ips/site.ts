@@ -59,6 +59,12 @@ export class Site {
     return { mac, switchOff: answerFor(this.sim.attach(mac, lan), addresses.map(ipOf)) }
   }
 
+  /** Writes each node's address into its Node, as a kubelet does. */
+  publishNodeIps(): void {
+    for (const { name, ip } of this.sim.nodes.values())
+      this.sim.api.admin.patchStatus('Node', name, { addresses: [{ type: 'InternalIP', address: ip }] })
+  }
+
   /** Puts a virtual IP on a node's interface, as keepalived does. */
   addVirtualIp(node: string, address: string): void {
     const port = this.portOf(node)

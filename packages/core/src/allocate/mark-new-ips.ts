@@ -31,6 +31,7 @@ export function markNewIps(
 /** Whether the controller is choosing the address for the Service, and no backup, cooldown or sharer has given it. */
 function isChosenNow(ip: Ip, service: ServiceView, index: AddressIndex, now: number): boolean {
   if (!isUnpublished(ip, service, index) || isMeantFor(ip, service, index) || isFromCooldown(ip, service, index)) return false
+  if (isOfNode(ip, index)) return false
   const { claim, shownBy, plannedFor } = index.recordAt(ip)
   const holders = claim?.holders ?? []
   if (holders.some(({ service: key, uid }) => key === service.key && uid !== service.uid)) return false // The Service is recreated.
@@ -46,6 +47,12 @@ function isMeantFor(ip: Ip, { key, request, formerIps = [] }: ServiceView, { con
   return isOnlyReserved || [...request.ips, ...formerIps, ...reserved.keptFor(key)].includes(ip)
 }
 
+/** A Service gets a node's address only if the operator has meant that, so the node's own answer is no reason to give it up. */
+function isOfNode(ip: Ip, index: AddressIndex): boolean {
+  const { nodeIps, intendedNodeIps = [] } = index.poolAt(ip)?.view ?? {}
+  return nodeIps?.has(ip) === true || intendedNodeIps.includes(ip)
+}
+
 /** A declined address counts too. A Service gets it only if no other is free, so a second probe could change nothing. */
 function isFromCooldown(ip: Ip, service: ServiceView, index: AddressIndex): boolean {
   const claim = index.claimAt(ip)
@@ -59,5 +66,7 @@ function isNewToSharer(ip: Ip, key: ServiceKey, index: AddressIndex, now: number
   const sharer = index.serviceOf(key)
   if (sharer === undefined) return false
   if (sharer.ips.includes(ip)) return findNewIps(sharer, REPLACE_WITHIN_MS, now).includes(ip)
+  // A sharer that has declined the address stays in its claim for a moment. That must not make it look known to clients.
+  if (sharer.newIps?.declined.some((declined) => declined.ip === ip)) return true
   return isUnpublished(ip, sharer, index) && !isMeantFor(ip, sharer, index)
 }

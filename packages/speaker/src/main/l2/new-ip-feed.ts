@@ -124,9 +124,13 @@ export class NewIpFeed {
     const marked = this.#byIp.get(address)
     marked?.services.delete(key)
     if (marked === undefined || marked.services.size > 0) return
-    this.#byIp.delete(address)
-    if (marked.declinedTo !== undefined) this.#reportSoon()
-    const end = () => this.#byIp.has(address) || send({ type: 'new-address', address, mark: undefined })
+    // The entry ends together with the worker's mark. If another Service gets the IP before that, the worker does not decline it again.
+    const end = (): void => {
+      if (this.#byIp.get(address) !== marked || marked.services.size > 0) return
+      this.#byIp.delete(address)
+      if (marked.declinedTo !== undefined) this.#reportSoon()
+      send({ type: 'new-address', address, mark: undefined })
+    }
     clock.after(0, () => table.whenSent(end)) // The table gets the changes of this pass only after this call.
   }
 
