@@ -4,7 +4,7 @@
  * reason. So the first dial waits for one read of those reports, and at most for READ_WITHIN_MS.
  */
 import type { Cluster } from '@clarion/cluster'
-import { type BgpPeerView, routerOf } from '@clarion/core'
+import { type BgpPeerView, routerOf, type SessionReport } from '@clarion/core'
 import type { Clock } from '@clarion/program'
 
 const READ_WITHIN_MS = 2_000
@@ -50,9 +50,18 @@ export class RefusedHoldTimes {
     const cancelDeadline = this.#clock.after(READ_WITHIN_MS, end)
     void reading.then((reports) => {
       cancelDeadline()
-      const names = new Set(reports.flatMap(({ peer, reason }) => (reason === 'DefaultHoldTimeRefused' ? peer : [])))
-      for (const peer of peers) if (names.has(peer.name)) this.add(peer)
+      for (const peer of peers) if (isReportedAsRefusing(peer, reports)) this.add(peer)
       end()
     })
   }
+}
+
+/**
+ * A peer at an interface or at the default gateway is another router in each rack. If some of those accept the default, ours may too, and
+ * a longer offer would triple the time for which it sends traffic to a dead node.
+ */
+function isReportedAsRefusing({ name, at }: Peer, reports: readonly SessionReport[]): boolean {
+  const reasons = new Set(reports.flatMap(({ peer, reason }) => (peer === name ? reason : [])))
+  const isOneRouter = 'address' in at
+  return reasons.has('DefaultHoldTimeRefused') && (isOneRouter || !reasons.has('Established'))
 }
