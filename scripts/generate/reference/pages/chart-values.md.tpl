@@ -29,6 +29,7 @@ l2Advertisements:
 
 One `helm install --wait` can also create both the programs and the pools. A hook then creates the pools, with these limits:
 
+- Without `--wait` it can fail with `no matches for kind`. `helm upgrade` repairs that.
 - Upgrade once without changes. The first upgrade does not delete pools that you have removed from the values, and it cannot change them if Helm 3 or `--server-side=false` installed the release.
 - Until you upgrade with a ready controller, changes are accepted unchecked while the controller is down.
 - `helm rollback` to the first revision can delete the pools.
