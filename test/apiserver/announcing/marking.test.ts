@@ -105,7 +105,8 @@ describe('early marking', { skip: whyNoLan() ?? whyNoKubectl() ?? false, timeout
     await makeApplication('shop', 'updating')
     await makeApplication('blog', 'unlisted')
     const template = { metadata: { labels: { app: 'updating' } }, spec: { containers: [{ name: 'app', image: 'none' }] } }
-    const updating = { metadata: { name: 'updating' }, spec: { selector: { matchLabels: template.metadata.labels }, template } }
+    const spec = { podManagementPolicy: 'Parallel', selector: { matchLabels: template.metadata.labels }, template }
+    const updating = { metadata: { name: 'updating' }, spec }
     await lane.admin('POST', '/apis/apps/v1/namespaces/shop/statefulsets', updating)
 
     await makeReachable(Number(new URL(server.url).port), [...lan.nodes, lan.client], join(server.folder, 'reach'), lifetime)

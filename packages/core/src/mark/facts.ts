@@ -43,7 +43,7 @@ export interface Backend {
 export interface Workload {
   readonly kind: 'DaemonSet' | 'StatefulSet'
   readonly name: string
-  /** A rolling update has old pods left to replace. It may be stuck, and then lasts until somebody mends it. */
+  /** A rolling update has old pods left to replace, and would delete an unready one at once. It may be stuck until somebody mends it. */
   readonly isUpdating: boolean
 }
 

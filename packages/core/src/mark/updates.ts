@@ -2,6 +2,8 @@
  * Finds the pods that a mark could destroy. During a rolling update, Kubernetes deletes an unready old pod of a DaemonSet at once, whatever
  * `maxUnavailable` says, and 1.37 does the same in a StatefulSet with the policy Parallel. If the new version is broken, a short cut of the
  * network would cost a healthy pod for good. Deployments need no care: they delete an unready old pod only if they could delete a ready one.
+ *
+ * A spared pod stays ready until Kubernetes gives the node up. An earlier deadline would only let a longer cut destroy the pod.
  */
 import type { PodChoice } from './choose-pods.ts'
 import type { Workload } from './facts.ts'

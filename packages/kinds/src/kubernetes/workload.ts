@@ -7,7 +7,13 @@ const count = z.int().default(0)
 /** apps/v1 DaemonSet and StatefulSet: the fields that show a rolling update. */
 const workloadSchema = z.object({
   metadata: z.object({ name: z.string(), generation: count }),
-  spec: z.object({ updateStrategy: z.object({ type: z.string().optional() }).prefault({}) }),
+  spec: z.object({
+    replicas: count,
+    podManagementPolicy: z.string().optional(),
+    updateStrategy: z
+      .object({ type: z.string().optional(), rollingUpdate: z.object({ partition: count }).prefault({}) })
+      .prefault({}),
+  }),
   status: z
     .object({
       observedGeneration: count,
@@ -24,10 +30,16 @@ export function readWorkload(kind: Workload['kind'], object: unknown): Workload 
   const { data } = workloadSchema.safeParse(object)
   if (data === undefined) return undefined
   const { metadata, spec, status } = data
-  const oldPods =
-    kind === 'DaemonSet'
-      ? status.currentNumberScheduled - status.updatedNumberScheduled
-      : status.replicas - status.updatedReplicas
-  const mayHaveOldPods = oldPods > 0 || status.observedGeneration < metadata.generation
-  return { kind, name: metadata.name, isUpdating: mayHaveOldPods && spec.updateStrategy.type !== 'OnDelete' }
+  // With the default policy OrderedReady, a StatefulSet deletes no pod for an update while any is unready.
+  const deletesUnready =
+    spec.updateStrategy.type !== 'OnDelete' && (kind === 'DaemonSet' || spec.podManagementPolicy === 'Parallel')
+  const mayHavePodsToReplace = countPodsToReplace(kind, data) > 0 || status.observedGeneration < metadata.generation
+  return { kind, name: metadata.name, isUpdating: deletesUnready && mayHavePodsToReplace }
+}
+
+function countPodsToReplace(kind: Workload['kind'], { spec, status }: z.infer<typeof workloadSchema>): number {
+  if (kind === 'DaemonSet') return status.currentNumberScheduled - status.updatedNumberScheduled
+  // The pods below the partition stay old. A missing pod may be one of them, so the wanted number counts too.
+  const fromPartition = Math.max(spec.replicas, status.replicas) - spec.updateStrategy.rollingUpdate.partition
+  return Math.min(fromPartition, status.replicas) - status.updatedReplicas
 }

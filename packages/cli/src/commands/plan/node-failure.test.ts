@@ -25,7 +25,7 @@ const DAEMON_SET = `---\n{apiVersion: apps/v1, kind: DaemonSet, metadata: {names
 const SHARED = { claims: new Map([['192.0.2.130', { holders: [{ service: 'shop/web' }, { service: 'shop/dns' }] }]]) }
 const N9 = `---\n{apiVersion: v1, kind: Node, metadata: {name: n9}, status: {addresses: [{type: InternalIP, address: 192.0.2.9}]}}`
 
-const UPDATING = `---\n{apiVersion: apps/v1, kind: StatefulSet, metadata: {name: web, namespace: shop}, spec: {}, status: {replicas: 2}}`
+const UPDATING = `---\n{apiVersion: apps/v1, kind: StatefulSet, metadata: {name: web, namespace: shop}, spec: {podManagementPolicy: Parallel}, status: {replicas: 2}}`
 const FIVE = { n1: '', n2: '', n3: '', n4: '', n5: '' }
 const speakersOf = (nodes: object, stopped?: string) =>
   new Map(Object.keys(nodes).map((node) => [node, { node, state: 'ready', isStopped: node === stopped }]))
