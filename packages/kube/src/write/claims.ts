@@ -41,7 +41,7 @@ import {
 } from '@clarion/kinds'
 import { isFailure, outcomeOf } from '../client/failure.ts'
 import { readClaim as viewServedClaim } from '../facts/served-views.ts'
-import { cacheAnswer, type WriteDeps, writeWithLease } from './write-deps.ts'
+import { cacheAnswer, WITHOUT_FIELD_WARNINGS, type WriteDeps, writeWithLease } from './write-deps.ts'
 
 export async function performClaim(effect: ClaimEffect, deps: WriteDeps): Promise<Outcome> {
   switch (effect.do) {
@@ -69,7 +69,7 @@ export async function performClaim(effect: ClaimEffect, deps: WriteDeps): Promis
  */
 async function claimAddress(effect: ClaimAddress, deps: WriteDeps): Promise<Outcome> {
   // The field manager later shows that the claim is not from a backup. Its default is the user agent, which a proxy may replace.
-  const path = withQuery(pathOf('AddressClaim'), { fieldManager: CONTROLLER_MANAGER })
+  const path = withQuery(pathOf('AddressClaim'), { fieldManager: CONTROLLER_MANAGER, ...WITHOUT_FIELD_WARNINGS })
   const answer = await writeWithLease({ method: 'POST', path, body: claimObject(effect, deps.wallNow()) }, deps)
   const outcome = cacheAnswer(answer, 'AddressClaim', deps)
   if (outcome.done || outcome.why !== 'AlreadyExists') return outcome

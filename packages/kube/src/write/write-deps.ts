@@ -40,6 +40,12 @@ export interface WriteDeps {
   readonly writeWithin: (() => number) | undefined
 }
 
+/**
+ * The query of the writes for each assignment. By default the API server searches a body for unknown fields, only to warn of them in a
+ * header that the controller does not read. That search is about 8 % of its CPU time for these writes.
+ */
+export const WITHOUT_FIELD_WARNINGS = { fieldValidation: 'Ignore' }
+
 /** Sends a write that only the leader may make. `mayWrite` is checked after the wait in the queue, and again before each retry. */
 export function writeWithLease(
   request: ApiRequest,
