@@ -66,7 +66,7 @@ function isNewToSharer(ip: Ip, key: ServiceKey, index: AddressIndex, now: number
   const sharer = index.serviceOf(key)
   if (sharer === undefined) return false
   if (sharer.ips.includes(ip)) return findNewIps(sharer, REPLACE_WITHIN_MS, now).includes(ip)
-  // A sharer that has declined the address stays in its claim for a moment. That must not make it look known to clients.
+  // A sharer that has declined the address stays in its claim for a moment, although no client knows it by that address.
   if (sharer.newIps?.declined.some((declined) => declined.ip === ip)) return true
   return isUnpublished(ip, sharer, index) && !isMeantFor(ip, sharer, index)
 }

@@ -12,7 +12,7 @@ import { LONGEST_ANNOTATION, readBackup } from './backup.ts'
 
 const ORIGINS_ANNOTATION = 'status.clarion.dev/origins'
 
-const schema = z.record(z.string(), z.enum(['first', 'backup']).optional().catch(undefined))
+const schema = z.compile(z.record(z.string(), z.enum(['first', 'backup']).optional().catch(undefined)))
 
 export function readOrigins(
   annotations: Readonly<Record<string, string>>,

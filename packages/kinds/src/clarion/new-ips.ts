@@ -32,9 +32,10 @@ const markSchema = z.object({
     .max(MAX_DECLINED + 1)
     .default([]),
 })
+const compiledMarkSchema = z.compile(markSchema)
 
 export function readNewIps(text: string | undefined, serviceUid: string | undefined): NewIpMark | undefined {
-  const mark = readBackup(text, markSchema)
+  const mark = readBackup(text, compiledMarkSchema)
   return mark !== undefined && mark.uid === serviceUid ? { ips: mark.ips, at: mark.at, declined: mark.declined } : undefined
 }
 

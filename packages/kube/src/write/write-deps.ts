@@ -42,7 +42,7 @@ export interface WriteDeps {
 
 /**
  * The query of the writes for each assignment. By default the API server searches a body for unknown fields, only to warn of them in a
- * header that the controller does not read. That search is about 8 % of its CPU time for these writes.
+ * header that the controller does not read. The search costs it a few percent of its CPU time for these writes.
  */
 export const WITHOUT_FIELD_WARNINGS = { fieldValidation: 'Ignore' }
 
