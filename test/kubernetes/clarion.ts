@@ -33,8 +33,8 @@ export async function rolledOut(kubectl: Kubectl): Promise<void> {
 }
 
 /** The manifest, with one change: a node that is back has its addresses after two seconds. */
-export function applyClarion(kubectl: Kubectl): Promise<string> {
-  const manifest = readFileSync(MANIFEST, 'utf8')
+export function applyClarion(kubectl: Kubectl, file = MANIFEST): Promise<string> {
+  const manifest = readFileSync(file, 'utf8')
   const soon = '            - name: CLARION_FAILOVER_RETURN_AFTER\n              value: "2"\n'
   assert.ok(manifest.includes(SPEAKERS_ENV))
   return kubectl.apply(manifest.replace(SPEAKERS_ENV, soon + SPEAKERS_ENV))

@@ -16,7 +16,7 @@ const skip = whyNoKubelets() ?? whyNoRelease() ?? false
 describe(`from ${RELEASED} to this release and back`, { skip, timeout: 900_000 }, () => {
   let use: InUse
   let earlier: Release
-  const applyEarlier = (kubectl: Kubectl) => kubectl(`apply -f ${join(earlier.folder, 'manifests', 'clarion.yaml')}`)
+  const applyEarlier = (kubectl: Kubectl) => applyClarion(kubectl, join(earlier.folder, 'manifests', 'clarion.yaml'))
 
   before(async () => {
     earlier = earlierRelease(console.log)
