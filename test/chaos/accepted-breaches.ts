@@ -21,7 +21,10 @@ const ACCEPTED: readonly AcceptedBreach[] = [
   // A filter of gossip returns after 3 s.
   movesIn(1033, '2001:db8:1::158'),
   // The cut of a group of nodes ends while they repeat the announcements of a hundred Services.
+  movesIn(258, '192.0.2.74', '192.0.2.83', '192.0.2.84', '192.0.2.88', '192.0.2.89', '192.0.2.105', '192.0.2.107'),
   movesIn(1331, '192.0.2.48'),
+  // A standby without a gateway loses nine of ten frames.
+  movesIn(1332, '192.0.2.141', '2001:db8:1::141'),
   // A standby loses nine of ten frames, and the lost probes of its gateway have not shown that yet.
   movesIn(1739, '192.0.2.130', '2001:db8:1::130', '192.0.2.131'),
 ].flat()
