@@ -32,8 +32,6 @@ const ACCEPTED: readonly AcceptedBreach[] = [
 /** These are the entries for `--nodes`, by the size of the LAN. */
 const ON_LARGER_LANS: Readonly<Record<number, readonly AcceptedBreach[]>> = {
   8: [
-    // A standby without a gateway loses nine of ten frames.
-    movesIn(112, '192.0.2.152', '2001:db8:1::152'),
     // A speaker starts just after the owner's has paused.
     movesIn(137, '192.0.2.155', '2001:db8:1::155'),
   ].flat(),
