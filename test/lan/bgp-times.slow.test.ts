@@ -28,7 +28,7 @@ for (const kind of ['bird', 'frr'] as const)
     for (const { name, spec, goalMs } of SESSIONS) {
       cluster.write('peers', peerWithBfd(300, spec))
       await cluster.startRouter(kind, (config) =>
-        config.replaceAll('<interface-to-n1>', 'eth0').replace('<link-local-address-of-n1>', 'fe80::ff:fe00:11'),
+        config.replaceAll('<interface-to-n1-eth0>', 'eth0').replace('<link-local-address-of-n1>', 'fe80::ff:fe00:11'),
       )
       await sleep(FRR_HOLDS_MS)
       const speaker = cluster.startSpeaker(n1)
