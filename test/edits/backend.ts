@@ -6,11 +6,9 @@ import { type Kind, type PlainObject, textAt } from '@clarion/kinds'
 import { type ControllerProcess, SimApiCluster, type SpeakerProcess } from '@clarion/lab/sim/api/cluster'
 import { followFacts, keyOf } from '@clarion/lab/sim/api/instant-api'
 import type { SimLine } from '@clarion/lab/sim/log'
-import { parse } from 'yaml'
 import type { VirtualClock } from '../../packages/memberlist-ts/src/net/virtual-clock.ts'
 import { NAMESPACE } from '../plan/stage.ts'
-import { endpointsYaml } from '../sim/manifests.ts'
-import { NODES, type Site, splitByAge, type Write } from './site.ts'
+import { endpointsOf, NODES, type Site, splitByAge, type Write } from './site.ts'
 
 export interface Backend {
   readonly clock: VirtualClock
@@ -39,9 +37,6 @@ const ESTABLISHED_AGE_MS = 2 * 3_600_000
 /** A new controller waits for the Lease of a killed one to expire. */
 const MAX_ELECTION_MS = 20_000
 
-const listEndpoints = ({ services }: Site): readonly string[] =>
-  Object.entries(services).map(([name, { namespace }]) => endpointsYaml(`${namespace}/${name}`, [NODES[0]]))
-
 export function openBackend(site: Site): Backend {
   const lines: SimLine[] = []
   const cluster = new SimApiCluster({ seed: 1, nodes: NODES, onLine: (line) => lines.push(line) })
@@ -62,7 +57,7 @@ export function openBackend(site: Site): Backend {
       controller.kill()
       clock.sleep(ESTABLISHED_AGE_MS)
       for (const manifest of young) write({ verb: 'apply', manifest })
-      for (const text of listEndpoints(site)) write({ verb: 'apply', manifest: parse(text) })
+      for (const manifest of endpointsOf(site)) write({ verb: 'apply', manifest })
       controller = cluster.startController()
       for (const node of cluster.nodes)
         speakers.set(node.name, cluster.startSpeaker(node, ['--fast-failure-detection=false'], false))

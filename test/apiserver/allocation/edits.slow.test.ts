@@ -9,7 +9,7 @@ import { type Kind, type PlainObject, pathOf, textAt } from '@clarion/kinds'
 import { NAMESPACE } from '@clarion/lab/cluster/manifests'
 import { ipsIn } from '../../edits/judge.ts'
 import { type Played, playEdits } from '../../edits/play.ts'
-import { fileOf, manifestsOf, NODES, type Site, TEAMS, type Write } from '../../edits/site.ts'
+import { endpointsOf, fileOf, manifestsOf, NODES, type Site, TEAMS, type Write } from '../../edits/site.ts'
 import { findToken, reportsHold } from '../../edits/token.ts'
 import { clarion } from '../support/clarion.ts'
 import { MERGE } from '../support/lane.ts'
@@ -51,7 +51,8 @@ describe('random edits at an API server', { timeout: 900_000 }, () => {
   }
 
   async function deleteAll() {
-    for (const team of TEAMS) await stage.lane.admin('DELETE', pathOf('Service', team))
+    for (const team of TEAMS)
+      for (const kind of ['Service', 'EndpointSlice'] as const) await stage.lane.admin('DELETE', pathOf(kind, team))
     for (const kind of ['AddressClaim', 'AddressReservation', 'AddressQuota'] as const)
       await stage.lane.admin('DELETE', pathOf(kind))
     for (const kind of ['IPAddressPool', 'L2Advertisement', 'ConfigurationState'] as const)
@@ -62,7 +63,7 @@ describe('random edits at an API server', { timeout: 900_000 }, () => {
   /** The Services get the IPs that they had in the simulation. */
   async function install({ site, before }: Played) {
     await deleteAll()
-    for (const manifest of manifestsOf(site)) await write({ verb: 'apply', manifest })
+    for (const manifest of [...manifestsOf(site), ...endpointsOf(site)]) await write({ verb: 'apply', manifest })
     for (const [name, { namespace }] of Object.entries(site.services)) {
       const status = { loadBalancer: { ingress: ipsIn(before, name).map((ip) => ({ ip })) } }
       await stage.lane.admin('PATCH', `${pathOf('Service', namespace)}/${name}/status`, { status }, MERGE)
