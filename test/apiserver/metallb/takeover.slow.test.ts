@@ -192,8 +192,11 @@ describe('Clarion instead of MetalLB', { skip: whyNoKubectl() ?? false, timeout:
       const { status, words } = await controller.ready()
       assert.equal(status, 503)
       assert.ok(words.includes('IPAddressPool: Missing'), words.join())
-      const events = JSON.stringify(await lane.admin('GET', `/api/v1/namespaces/${NAMESPACE}/events`))
-      assert.match(events, new RegExp(`${SERVICES} of ${SERVICES} Services would lose their addresses`))
+      // The event waits in one queue with those of the Services.
+      await eventually('the event of the hold', async () => {
+        const events = JSON.stringify(await lane.admin('GET', `/api/v1/namespaces/${NAMESPACE}/events`))
+        return events.includes(`${SERVICES} of ${SERVICES} Services would lose their addresses`)
+      })
     })
 
     test('the manifest and the pools applied again: work continues, and no Service was changed', async () => {
