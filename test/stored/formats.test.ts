@@ -26,6 +26,7 @@ import {
 } from '@clarion/kinds'
 import { describe, expect, test } from '@jest/globals'
 import { parse } from 'yaml'
+import { unpackBgp } from '../../packages/speaker/src/main/bgp/kept-bgp.ts'
 import { readFacts } from '../../packages/speaker/src/main/kept-facts.ts'
 
 type Stored = { kind: string; metadata: object; status?: object }
@@ -83,6 +84,15 @@ test('a search of 0.17 for an IP that no other machine has', () => {
 test('the facts that a speaker of 0.16 keeps for its restart', async () => {
   const facts = await readFacts(join(import.meta.dirname, 'speaker-0.16'), 'n1', Date.parse('2027-01-09T03:01:00Z'))
   expect(facts).toMatchObject({ entries: [{ address: '192.0.2.128', candidates: ['n2', 'n1'], scores: [100, 0] }] })
+})
+
+test('the facts of a speaker of 0.17 whose router has a password, and refuses the default hold time', async () => {
+  const facts = await readFacts(join(import.meta.dirname, 'speaker-0.17'), 'n1', Date.parse('2027-01-09T03:01:00Z'))
+  if (facts === undefined || 'refused' in facts || facts.bgp === undefined) throw new Error(`read ${JSON.stringify(facts)}`)
+  const gossipKey = new Uint8Array(32)
+  const { peers, routes } = unpackBgp(facts.bgp, gossipKey)
+  expect(peers).toMatchObject([{ name: 'router', password: 'example', refusesDefaultHold: true }])
+  expect([...routes.keys()]).toEqual(['198.51.100.128/32'])
 })
 
 describe.each([
