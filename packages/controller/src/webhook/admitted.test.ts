@@ -1,14 +1,15 @@
-import { type ConfigItem, NO_LISTS, withItem } from '@clarion/kube'
+import { type ConfigItem, type ConfigKind, NO_LISTS, withItem } from '@clarion/kube'
 import { expect, test } from '@jest/globals'
-import { Admitted } from './admitted.ts'
+import { Admitted, type ListSource } from './admitted.ts'
 
 const pool = (address: string, version: string): ConfigItem<'IPAddressPool'> => ({
   object: { name: 'a', labels: new Map(), spec: { addresses: [address], autoAssign: true, avoidBuggyIPs: false } },
   version,
 })
+const listed = (kind: ConfigKind): ReadonlyMap<ConfigKind, ListSource> => new Map([[kind, 'ApiServer']])
 const shown = (admitted: Admitted, stored: ConfigItem<'IPAddressPool'> | undefined, now: number) =>
-  admitted.addTo(withItem(NO_LISTS, 'IPAddressPool', 'a', stored), ['IPAddressPool'], now).IPAddressPool.get('a')?.object.spec
-    .addresses
+  admitted.addTo(withItem(NO_LISTS, 'IPAddressPool', 'a', stored), listed('IPAddressPool'), now).IPAddressPool.get('a')?.object
+    .spec.addresses
 
 test('an accepted object counts before it is stored, for a while', () => {
   const admitted = new Admitted()
@@ -38,13 +39,13 @@ test('an edit replaces the version that it was made from, and no newer one', () 
 test('lists without its kind do not change it', () => {
   const admitted = new Admitted()
   admitted.remember('IPAddressPool', 'a', pool('new', ''), '', 0)
-  expect(admitted.addTo(NO_LISTS, ['BGPPeer'], 1)).toBe(NO_LISTS)
+  expect(admitted.addTo(NO_LISTS, listed('BGPPeer'), 1)).toBe(NO_LISTS)
   expect(shown(admitted, undefined, 1)).toEqual(['new'])
 })
 
 test('its size has a limit', () => {
   const admitted = new Admitted()
   for (let i = 0; i < 3_000; i++) admitted.remember('IPAddressPool', `p${i}`, pool('new', ''), '', 0)
-  const { IPAddressPool: over } = admitted.addTo(NO_LISTS, ['IPAddressPool'], 1)
+  const { IPAddressPool: over } = admitted.addTo(NO_LISTS, listed('IPAddressPool'), 1)
   expect([over.size, over.has('p0'), over.has('p2999')]).toEqual([1_000, false, true])
 })

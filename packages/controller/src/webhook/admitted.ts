@@ -8,6 +8,9 @@ import { type ConfigItem, type ConfigKind, type ConfigLists, withItems } from '@
 export const REMEMBERED_MS = 2_000
 const MAX_REMEMBERED = 1_000
 
+/** Where the objects of a kind come from. Those of the watch cache have no resourceVersion. */
+export type ListSource = 'ApiServer' | 'WatchCache'
+
 interface Allowed {
   readonly kind: ConfigKind
   readonly name: string
@@ -30,16 +33,17 @@ export class Admitted {
   }
 
   /**
-   * Returns the lists plus the admitted objects that they do not show yet. Only the `listed` kinds are fresh enough for that. An object is
-   * forgotten once its stored version has changed, or its time is over.
+   * Returns the lists plus the admitted objects that they do not show yet. Only the kinds in `sources` get them. An object is
+   * forgotten once the API server lists another version of it, or its time is over.
    */
-  addTo(lists: ConfigLists, listed: readonly ConfigKind[], now: number): ConfigLists {
+  addTo(lists: ConfigLists, sources: ReadonlyMap<ConfigKind, ListSource>, now: number): ConfigLists {
     const unstored = new Map<ConfigKind, [string, ConfigItem][]>()
     for (const [key, { kind, name, item, replaces, until }] of this.#allowed) {
       const isExpired = now >= until
-      if (!listed.includes(kind) && !isExpired) continue
+      if (!sources.has(kind) && !isExpired) continue
       const storedVersion = lists[kind].get(name)?.version ?? ''
-      if (isExpired || storedVersion !== replaces) {
+      const isStored = sources.get(kind) === 'ApiServer' && storedVersion !== replaces
+      if (isExpired || isStored) {
         this.#allowed.delete(key)
         continue
       }

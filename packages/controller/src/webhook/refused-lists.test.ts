@@ -1,4 +1,4 @@
-/** Each list of a review is refused in turn. The webhook must never judge an object against a list that it has not read. */
+/** Each list of a review is refused in turn. Without a complete watch cache, the webhook must not judge an object then. */
 import { KINDS } from '@clarion/kinds'
 import { type ApiClient, type ConfigKind, listConfig } from '@clarion/kube'
 import { expect, test } from '@jest/globals'
@@ -34,7 +34,7 @@ test.each([
 ] as const)('%s, %s', async (kind, operation, spec) => {
   const { requests, refused } = await review(kind, operation, spec)
   expect([refused, requests > 1]).toEqual([undefined, true])
-  for (const status of [403, 500])
+  for (const status of [403, 429, 500])
     for (let i = 0; i < requests; i++)
       expect((await review(kind, operation, spec, i, status)).refused).toEqual({
         code: 500,

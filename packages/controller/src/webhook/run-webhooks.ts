@@ -29,11 +29,20 @@ export function runWebhooks(
   const { flags, namespace, clock, random, lead, leads, log, metrics, wallNow } = context
   if (context.client === undefined || flags['webhook-mode'] === 'disabled') return undefined
   const client = context.client.sibling() // A client of its own keeps the webhook's lists from queueing behind the allocator's writes.
-  const known = () => readKnown(context, !probes.unfinished.has('NotSynced'))
-  const stored = () => (isCacheComplete(context) ? findValidated() : undefined)
+  const isSynced = (): boolean => !probes.unfinished.has('NotSynced')
+  const isCacheComplete = (): boolean => isSynced() && hasEveryObject(context)
+  const known = () => readKnown(context, isSynced())
+  const stored = () => (isCacheComplete() ? findValidated() : undefined)
   const configuration = flags['webhook-configuration']
   const listOptions = { client, namespace, within: LIST_WITHIN_MS }
-  const reviewer = createReviewer({ namespace, list: (kinds) => listConfig(kinds, listOptions), known, stored, clock })
+  const reviewer = createReviewer({
+    namespace,
+    list: (kinds) => listConfig(kinds, listOptions),
+    known,
+    stored,
+    isCacheComplete,
+    clock,
+  })
   const forewarn = createForewarner(known, wallNow)
   const review: ReviewRequest = (kind, request) => (isOnlyWarned(kind) ? forewarn(kind, request) : reviewer(kind, request))
   let isListening = false
@@ -90,7 +99,7 @@ export function runWebhooks(
 }
 
 /** Whether the watch cache has every object. It has only the last readable version of an unreadable one. */
-function isCacheComplete({ cluster }: Context): boolean {
+function hasEveryObject({ cluster }: Context): boolean {
   return staleKinds(cluster).length === 0 && cluster.facts.faults.length === 0
 }
 
