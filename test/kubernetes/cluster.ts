@@ -38,8 +38,6 @@ export interface KubeCluster extends ControlPlane {
   startProxy(node: KubeNode): void
   /** Switches on a node that was switched off. */
   powerOn(node: KubeNode): Promise<void>
-  /** Bytes used by all programs of the nodes. */
-  memory(): number
 }
 
 export interface ClusterOptions {
@@ -139,7 +137,6 @@ export async function openCluster(mode: ProxyMode, options: ClusterOptions = {})
         node.kubelet = kubelet(node.machine)
         await joinOverlay(node)
       },
-      memory: () => nodes.reduce((sum, { machine }) => sum + machine.cgroup.memory(), 0),
       async end() {
         try {
           await Promise.all(nodes.map((node) => node.machine.powerOff()))

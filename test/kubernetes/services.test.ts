@@ -4,7 +4,7 @@ import assert from 'node:assert/strict'
 import { after, afterEach, before, describe, test } from 'node:test'
 import { NAMESPACE } from '@clarion/lab/cluster/manifests'
 import { eventually } from '@clarion/lab/machine/eventually'
-import { answerers, curl, echo, installClarion, waitForAddress } from './clarion.ts'
+import { answerers, curl, echo, installClarion, ownerSeenBy, waitForAddress } from './clarion.ts'
 import { type KubeCluster, openCluster } from './cluster.ts'
 import type { Kubectl } from './kubectl.ts'
 import { assertDoctorPasses, openShell } from './shell.ts'
@@ -85,6 +85,15 @@ describe('Services as in tutorials', { skip: whyNoKubelets() ?? false, timeout: 
       mine(events).filter((line) => left.some((name) => line.startsWith(name))),
       [],
     )
+  })
+
+  test('every pod answers, and the event and the status name the node to which the client sends', async () => {
+    const address = await waitForAddress(kubectl, 'web')
+    await everyPod(address, PODS)
+    const owner = await ownerSeenBy(cluster, cluster.lan.client, address)
+    assert.match(await kubectl('describe service web'), new RegExp(`nodeAssigned.*announcing from node "${owner}"`))
+    const ofWeb = '-l metallb.io/service-name=web -o jsonpath={.items[*].status.node}'
+    assert.equal(await kubectl(`-n ${NAMESPACE} get servicel2statuses ${ofWeb}`), owner)
   })
 
   test('its node port works beside the address', async () => {

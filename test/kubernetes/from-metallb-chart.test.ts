@@ -1,0 +1,4 @@
+import { METALLB_VERSION } from '../apiserver/metallb/module.ts'
+import { describeMigration } from './migration-way.ts'
+
+describeMigration(METALLB_VERSION, ['chart', 'chart in Git'])
