@@ -22,5 +22,6 @@ export default {
   testTimeout: 30_000, // a busy machine is no failure; what must be fast is asserted by its test
   extensionsToTreatAsEsm: ['.ts'],
   transform: { '\\.ts$': '<rootDir>/test/lanes/jest-transform.mjs' },
+  testSequencer: '<rootDir>/test/lanes/jest-sequencer.mjs',
   reporters: ['<rootDir>/test/lanes/jest-reporter.mjs'],
 }

@@ -2,6 +2,7 @@ import { relative } from 'node:path'
 import { DefaultReporter } from '@jest/reporters'
 import { findCompanions } from './groups.ts'
 import { leaveTally, TIMED_OUT } from './tally.ts'
+import { saveTimes } from './times.ts'
 
 /** Jest's own report, and the lane's count for the sum of all lanes. */
 export default class CountingReporter extends DefaultReporter {
@@ -14,6 +15,8 @@ export default class CountingReporter extends DefaultReporter {
 
   onRunComplete(contexts, results) {
     super.onRunComplete?.(contexts, results)
+    const passedFiles = results.testResults.filter((result) => failuresOf(result).length === 0)
+    saveTimes(Object.fromEntries(passedFiles.map(timeOf)), process.env)
     leaveTally({
       passed: results.testResults.reduce((sum, result) => sum + (runsAgain(result) ? 0 : result.numPassingTests), 0),
       failures: results.testResults.flatMap(failuresOf),
@@ -23,6 +26,7 @@ export default class CountingReporter extends DefaultReporter {
   }
 }
 
+const timeOf = ({ testFilePath, perfStats }) => [relative(process.cwd(), testFilePath), Math.round(perfStats.runtime / 1_000)]
 const countCompanions = ({ testFilePath }) => findCompanions(relative(process.cwd(), testFilePath)).length
 const runsAgain = (result) => countCompanions(result) > 0 && failuresOf(result).length > 0
 

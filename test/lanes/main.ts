@@ -24,6 +24,8 @@ const testFiles = findTestFiles()
 const names = args.filter((word, i) => !word.startsWith('-') && !takesValue(args[i - 1]))
 const suite = chosenSuite ?? (only === undefined && names.length === 0 ? 'quick' : 'normal')
 
+const chosenLanes = only === undefined ? ['unit', 'lan'] : [only]
+
 const tallies: Tally[] = []
 for (const [name, files] of Map.groupBy(selectFiles(), ({ lane }) => lane)) tallies.push(await runLane(name, files))
 const sum = addTallies(tallies)
@@ -47,9 +49,7 @@ async function runLane(name: string, selected: readonly TestFile[]): Promise<Tal
 
 function selectFiles(): readonly TestFile[] {
   if (names.length > 0) return [...new Set(names.flatMap(findByName))]
-  return (only === undefined ? ['unit', 'lan'] : [only]).flatMap((name) =>
-    testFiles.filter(({ lane, suites }) => lane === name && suites[suite]),
-  )
+  return chosenLanes.flatMap((name) => testFiles.filter(({ lane, suites }) => lane === name && suites[suite]))
 }
 
 /** In the lane `unit` a name is a pattern for paths, as for Jest. In the others it is the name of a file. */
@@ -81,7 +81,8 @@ function takesValue(word = ''): boolean {
 
 function describeOmissions(): readonly string[] {
   if (names.length > 0 || suite === 'slow') return []
-  const omitted = testFiles.filter(({ lane, suites }) => lane === (only ?? lane) && !suites[suite] && !suites.quick)
+  const isCovered = ({ lane, suites }: TestFile): boolean => chosenLanes.includes(lane) && (suites[suite] || suites.quick)
+  const omitted = testFiles.filter((file) => file.lane === (only ?? file.lane) && !isCovered(file))
   const counts = Array.from(
     Map.groupBy(omitted, ({ lane }) => lane),
     ([lane, files]) => `${files.length} ${lane}`,

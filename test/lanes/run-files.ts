@@ -4,6 +4,7 @@ import { once } from 'node:events'
 import type { Surroundings } from '@clarion/lab/network/privileges'
 import { ROOT, TOOL_ENV } from '../../scripts/tools.ts'
 import { addTallies, collectTally, type Tally } from './tally.ts'
+import { readTimes, saveTimes, sortLongestFirst } from './times.ts'
 
 export interface RunOptions extends Surroundings {
   /** So many files run at a time. */
@@ -34,7 +35,8 @@ const LONGEST_SILENCE_AFTER_FAILURE_MS = 120_000
 export async function runFiles(files: readonly string[], options: RunOptions): Promise<Tally> {
   const tallies = new Map<string, Tally>()
   const jobs = Math.min(options.jobs, files.length)
-  const queue = files.filter((file) => !ALONE.includes(file)).values()
+  const besideOthers = files.filter((file) => !ALONE.includes(file))
+  const queue = sortLongestFirst(besideOthers, readTimes(options.env)).values()
   const runQueue = async () => {
     for (const file of queue) tallies.set(file, await runFile(file, { ...options, jobs }))
   }
@@ -71,7 +73,9 @@ function runFile(file: string, { words, env, jobs, print }: RunOptions): Promise
     for (const stream of [child.stdout, child.stderr]) stream.setEncoding('utf8').on('data', onOutput)
     const [code] = await once(child, 'close')
     clearTimeout(watchdog)
-    print(`${held.join('')}${code === 0 ? 'PASS' : 'FAIL'} ${file} (${Math.round((performance.now() - started) / 1_000)} s)\n`)
+    const seconds = Math.round((performance.now() - started) / 1_000)
+    print(`${held.join('')}${code === 0 ? 'PASS' : 'FAIL'} ${file} (${seconds} s)\n`)
+    if (code === 0) saveTimes({ [file]: seconds }, env)
     return code ?? 1
   })
 }

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { ROOT } from '../../scripts/tools.ts'
 
 /**
- * - `quick` is `npm test`.
+ * - `quick` is `npm test`. In the lane `kubernetes` it is the part that `.ci/run --release` has.
  * - `normal` is the command of a lane.
  * - `rest` is the part of `normal` that `quick` omits or shortens.
  * - `slow` is what `normal` omits or shortens.
@@ -19,11 +19,19 @@ export const SUITE_ENV: Readonly<Record<Suite, NodeJS.ProcessEnv>> = {
   slow: { CLARION_LONG: '1' },
 }
 
-/** `npm test` has one failover on real sockets. */
-export const QUICK_ON_LAN = ['test/lan/failover.test.ts']
+/** `npm test` has one failover on real sockets. A release gets four clusters with kubelets. */
+export const QUICK_FILES = [
+  'test/lan/failover.test.ts',
+  'test/kubernetes/quick-start.test.ts',
+  'test/kubernetes/upgrade-by-helm.test.ts',
+  'test/kubernetes/node-failure.test.ts',
+  'test/kubernetes/from-metallb.test.ts',
+]
 
 /** Each of these lanes is a folder of test/. All other test files are the lane `unit`. */
 const FOLDER_LANES = ['lan', 'apiserver', 'images', 'servers', 'kubernetes']
+
+export const laneOf = (path: string): string => FOLDER_LANES.find((name) => path.startsWith(`test/${name}/`)) ?? 'unit'
 
 /** These unit tests listen on further loopback addresses, or run Linux's programs. */
 const UNIT_ON_LINUX = [
@@ -50,11 +58,11 @@ export interface TestFile {
 
 /** A file that chooses its size runs in each suite that gives it another size. */
 export function classifyFile(path: string, source: string): TestFile {
-  const lane = FOLDER_LANES.find((name) => path.startsWith(`test/${name}/`)) ?? 'unit'
+  const lane = laneOf(path)
   const isSlow = path.endsWith('.slow.test.ts')
   const hasShortForm = /env\.CLARION_QUICK|modelSuite\(/.test(source)
   const hasLongForm = /env\.CLARION_LONG|modelSuite\(/.test(source)
-  const quick = lane === 'unit' ? !isSlow || hasShortForm : QUICK_ON_LAN.includes(path)
+  const quick = lane === 'unit' ? !isSlow || hasShortForm : QUICK_FILES.includes(path)
   const normal = lane === 'unit' || lane === 'kubernetes' || !isSlow
   return { path, lane, suites: { quick, normal, rest: normal && (!quick || hasShortForm), slow: !normal || hasLongForm } }
 }
