@@ -1,5 +1,6 @@
 # A tag vX.Y.Z pushes the image and the charts to GitHub's registry, and publishes the files of the release. For an image in another
 # registry, set the variable IMAGE (REGISTRY/PATH, without a tag) and the secrets REGISTRY_USER and REGISTRY_PASSWORD.
+# It first runs `.ci/run --release`. Before you push the tag, see that `npm run test:due` lists no step.
 name: release
 
 on:
@@ -12,17 +13,24 @@ permissions:
 jobs:
   test:
     runs-on: ubuntu-24.04
-    timeout-minutes: 30
+    timeout-minutes: 150 # Without a cache it first builds Kubernetes and MetalLB.
+    env:
+      CLARION_SECOND_TRY: fails
     container:
       image: node:24-bookworm
-      options: --privileged --init # The tests on packet sockets make network namespaces.
+      options: --privileged --init --shm-size=2g --cgroupns=host # Each kubelet gets a cgroup below the host's root.
+      volumes:
+        - /tmp # containerd cannot put its overlays on the container's own overlay.
+        - /lib/modules:/lib/modules:ro
     steps:
       - uses: actions/checkout@v5
         with:
+          fetch-depth: 0 # The tests of upgrades build the last release.
           persist-credentials: false
-      # A lane that is asked for by name fails if none of its tests can run.
-      - run: npm run test:unit
-      - run: npm run test:lan
+      - uses: ./.github/actions/set-up
+        with:
+          cache: release
+      - run: .ci/run --release
 
   build:
     needs: test

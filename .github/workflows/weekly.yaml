@@ -1,4 +1,5 @@
-# All tests together take hours, so they run once a week. Start them by hand before a release.
+# All tests together take hours, so they run once a week. A release needs one such run since the last release, and then only the steps
+# that `npm run test:due -- COMMIT` lists for the commit of that run.
 name: weekly
 
 on:
@@ -44,7 +45,7 @@ jobs:
           - name: histories
             steps: histories 'histories, unwell' 'histories, no address' 'histories, 8 nodes' 'histories, 17 nodes'
           - name: kubernetes
-            steps: Kubernetes
+            steps: Kubernetes 'Kubernetes, the rest'
     env:
       CLARION_SECOND_TRY: fails # Otherwise nobody would notice a flaky test.
     runs-on: ubuntu-24.04

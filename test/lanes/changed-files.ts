@@ -38,3 +38,17 @@ export function findChangedLines(base: string): readonly string[] {
   }
   return ranges
 }
+
+/** Returns the files in which this tree differs from the commit. A renamed file counts under both names. */
+export const findChangedSince = (commit: string): readonly string[] => [
+  ...readGit('diff', '--name-only', '--no-renames', commit, '--'),
+  ...readGit('ls-files', '--others', '--exclude-standard'),
+]
+
+/** Whether this clone has the commit, and it descends from the earlier one. */
+export const isLaterCommit = (commit: string, earlier: string): boolean =>
+  readGit('rev-list', '--max-count=1', '--ancestry-path', `${earlier}..${commit}`, '--').length > 0
+
+/** Returns the text that a file had in the commit, or '' if it did not exist. */
+export const readFileAt = (commit: string, path: string): string =>
+  spawnSync('git', ['show', `${commit}:${path}`], { cwd: ROOT, encoding: 'utf8' }).stdout

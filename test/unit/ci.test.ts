@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process'
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { RELEASED } from '@clarion/lab/cluster/release'
@@ -7,6 +7,7 @@ import { pathInLab } from '@clarion/lab/path-in-lab'
 import { expect, test } from '@jest/globals'
 import { parse } from 'yaml'
 import { ROOT } from '../../scripts/tools.ts'
+import { listSteps as listStepsOfFull } from '../due/steps.ts'
 
 const read = (file: string): string => readFileSync(join(ROOT, file), 'utf8')
 
@@ -29,6 +30,35 @@ testOnLinux.each([
   const parts: readonly { readonly steps: string }[] = job.strategy.matrix.include
   expect(job.steps).toContainEqual({ run: `${command} \${{ matrix.steps }}` })
   expect(parts.flatMap(({ steps }) => splitWords(steps)).toSorted()).toEqual(listSteps(command).toSorted())
+})
+
+testOnLinux('a release runs .ci/run --release, and test:due knows all other steps of --full', () => {
+  const { test: job, build } = parse(read('.github/workflows/release.yaml')).jobs
+  expect([job.steps.at(-1), build.needs]).toEqual([{ run: '.ci/run --release' }, 'test'])
+  const ofRelease = listSteps('.ci/run --release')
+  expect(ofRelease.toSorted()).toEqual([...listSteps('.ci/run'), 'histories', 'Kubernetes'].toSorted())
+  expect(listSteps('.ci/run --full').filter((step) => !ofRelease.includes(step))).toEqual(Object.keys(listStepsOfFull()))
+})
+
+testOnLinux('a step of --full is recorded only if it passes on a commit, at the first try', () => {
+  const folder = mkdtempSync(join(tmpdir(), 'clarion-ci-'))
+  const runSearch = (npm: string, before = 'true'): string => {
+    writeFileSync(join(folder, 'npm'), `#!/bin/sh\n${npm}\n`, { mode: 0o700 })
+    const script = `cd clone && ${before} && bash .ci/run --full search >/dev/null; git diff --unified=0 .ci/passed.tsv | grep '^+[^+]'`
+    return spawnSync('bash', ['-c', script], { cwd: folder, env: { PATH: `${folder}:${process.env.PATH}` }, encoding: 'utf8' })
+      .stdout
+  }
+  try {
+    cpSync(join(ROOT, '.ci'), join(folder, 'clone', '.ci'), { recursive: true })
+    const commit = 'git init -q && git add . && git -c user.name=test -c user.email=test@example.com commit -qm first'
+    expect(runSearch('exit 1', commit)).toBe('')
+    expect(runSearch('echo "passed at the second try: a test"')).toBe('')
+    expect(runSearch('exit 0', 'touch uncommitted')).toBe('')
+    expect(runSearch('exit 0', 'rm uncommitted')).toMatch(/^\+search\t[0-9a-f]{12}\n$/)
+    expect(runSearch('exit 0')).toMatch(/^\+search\t[0-9a-f]{12}\n$/)
+  } finally {
+    rmSync(folder, { recursive: true })
+  }
 })
 
 testOnLinux.each([
