@@ -10,7 +10,7 @@ import { type PoolPosition, Pools } from '../pools/pools.ts'
 import type { Reserved } from '../reserve/reservations.ts'
 import { compareIps } from '../sorted.ts'
 import { type Constraints, namespaceOf } from './constraints.ts'
-import { CooldownAddresses } from './cooldowns.ts'
+import { CooldownAddresses } from './cooldown-addresses.ts'
 import { type AddressRecord, type Occupancy, occupancyOf, SharedAddresses } from './sharing.ts'
 
 const FREE: AddressRecord = { claim: undefined, shownBy: [], plannedFor: [], hidden: false }

@@ -18,7 +18,7 @@ import { capCount, type Pool } from '../pools/pool.ts'
 import type { PoolPosition, Pools } from '../pools/pools.ts'
 import { countAddresses, joinSpans, type Span, spanOf, spanOfCidr, spansWithin, subtractSpans } from '../span.ts'
 import type { Constraints } from './constraints.ts'
-import type { CooldownAddress, CooldownAddresses } from './cooldowns.ts'
+import type { CooldownAddress, CooldownAddresses } from './cooldown-addresses.ts'
 
 /** What one pool can still give in one family. */
 export interface Available {

@@ -4,8 +4,8 @@ import type { KeptFromLoss } from '../addresses/decision.ts'
 import { CHANGING_RANGE } from '../config/pools.ts'
 import type { ServiceView } from '../facts.ts'
 import { CONFIRM_RELEASE, confirmCommand, KEEP_HELD_IPS, UNDO_UNMET_REQUEST } from './advice.ts'
-import type { ReleaseHold } from './evaluate-losses.ts'
 import { describeKept, refusalMessageFor, type ServiceEvent, warning } from './messages.ts'
+import type { ReleaseHold } from './release-hold.ts'
 
 /** The Warning event on a Service whose loss is held or delayed. `namespace` is Clarion's own. */
 export function lossWarning(service: ServiceView, kept: KeptFromLoss, namespace: string): ServiceEvent {

@@ -3,9 +3,9 @@ import { describe, expect, test } from '@jest/globals'
 import fc from 'fast-check'
 import { rebuildAddressIndex } from '../addresses/rebuild-index.ts'
 import type { PoolView, ServiceView } from '../facts.ts'
-import { findEditedHold, type ReleaseHold, splitHold } from './evaluate-losses.ts'
 import { releaseHoldMessage } from './hold-messages.ts'
 import { type GuardChanges, ReleaseGuard } from './release-guard.ts'
+import { findEditedHold, type ReleaseHold, splitHold } from './release-hold.ts'
 import { claim, pinned, pool, type ServiceFields, service } from './testing/views.ts'
 
 const HOUR_MS = 3_600_000

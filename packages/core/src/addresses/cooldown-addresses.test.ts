@@ -6,7 +6,7 @@ import type { ClaimView } from '../facts.ts'
 import { Pool } from '../pools/pool.ts'
 import { noReservations } from '../reserve/reservations.ts'
 import { compareIps } from '../sorted.ts'
-import { CooldownAddresses } from './cooldowns.ts'
+import { CooldownAddresses } from './cooldown-addresses.ts'
 
 const address = (n: number): Ip => ipFromInt(0xc6336400n + BigInt(n), 'ipv4')
 const pools = ['p', 'q'].map((name) => new Pool(pool(name, [`198.51.${name === 'p' ? 100 : 101}.0/24`]), noReservations()))

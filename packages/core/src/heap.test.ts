@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals'
 import fc from 'fast-check'
-import { Heap } from './cooldowns.ts'
+import { Heap } from './heap.ts'
 
 const act = fc.oneof(
   { weight: 3, arbitrary: fc.record({ do: fc.constant('push' as const), n: fc.nat(20) }) },
