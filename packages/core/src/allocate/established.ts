@@ -18,7 +18,7 @@ const TOLERANCE_MS = 60_000
 
 /** Returns when the Service turns established, or undefined if it is. `claims` are those of the addresses that it would lose. */
 export function youngUntil(service: ServiceView, claims: readonly ClaimView[], now: number): number | undefined {
-  if (claims.some((claim) => isFromBackup(claim, service))) return undefined
+  if (claims.some((claim) => isRestoredAssignment(claim, service))) return undefined
   const hasFirstAddresses = claims.every((claim) => originAt(claim, service) === 'first')
   const since = Math.max(service.created, ...(hasFirstAddresses ? claims.map(({ created = 0 }) => created) : []))
   // An address from the future shows a wrong clock, which must not cost a Service its protection.
@@ -31,7 +31,7 @@ export function findOrigin(address: Ip, service: ServiceView, own: readonly Clai
   const { ips, formerIps, allocatedFromPool, assignedCondition, request } = service
   // Some backup tools restore the status too. It then shows an assignment of ours that has no claim.
   const isRestored = formerIps?.includes(address) || (ips.includes(address) && assignedCondition?.reason === 'Assigned')
-  if (isRestored || own.some((claim) => isFromBackup(claim, service))) return 'backup'
+  if (isRestored || own.some((claim) => isRestoredAssignment(claim, service))) return 'backup'
   if (isSearchingFirstAddress(service, own, now)) return 'first'
   // A Service that requests its IP may have had it from another load balancer, which has emptied the status.
   const isFirst = ips.length === 0 && allocatedFromPool === undefined && request.ips.length === 0
@@ -44,7 +44,8 @@ function isSearchingFirstAddress(service: ServiceView, own: readonly ClaimView[]
   return own.some((claim) => probed.includes(claim.address) && originAt(claim, service) === 'first')
 }
 
-function isFromBackup(claim: ClaimView, service: ServiceView): boolean {
+/** Whether the Service has the claim's address from a backup. That stays true when the restore is over, and after a move. */
+function isRestoredAssignment(claim: ClaimView, service: ServiceView): boolean {
   return claim.restoredAt !== undefined || claim.awaited !== undefined || originAt(claim, service) === 'backup'
 }
 

@@ -5,7 +5,7 @@
  */
 import type { Ip } from '@clarion/inet'
 import type { AddressIndex } from '../addresses/address-index.ts'
-import type { ServiceView } from '../facts.ts'
+import type { ClaimView, ServiceView } from '../facts.ts'
 
 /** Whether the address is unpublished, and a reservation now keeps the Service from it. `now` is in milliseconds since the epoch. */
 export function isOvertaken(ip: Ip, service: ServiceView, index: AddressIndex, now: number): boolean {
@@ -22,12 +22,15 @@ export function mayBeOutbid(ip: Ip, service: ServiceView, index: AddressIndex): 
 /** In doubt an address counts as published, because another program may have wiped or overwritten the status that showed it. */
 export function isUnpublished(ip: Ip, service: ServiceView, index: AddressIndex): boolean {
   const { ips, uid, allocatedFromPool, assignedCondition } = service
-  const claim = index.claimAt(ip)
-  const isFromBackup = claim?.restoredAt !== undefined || claim?.overrides !== undefined || claim?.move !== undefined
-  if (ips.includes(ip) || isFromBackup) return false
+  if (ips.includes(ip) || isWrittenByRestore(index.claimAt(ip))) return false
   const isHolderOf = (address: Ip) => index.claimAt(address)?.holders.some((holder) => holder.uid === uid) === true
   if (!isHolderOf(ip)) return true
   // A Service that shows only addresses of its own claims is in the middle of a move, or gains its second family.
   if (ips.length > 0) return ips.every(isHolderOf)
   return allocatedFromPool === undefined && assignedCondition?.status !== 'True'
+}
+
+/** Whether a restore has created the claim, or has ordered a move to it. Clients then know its address from before the backup. */
+function isWrittenByRestore(claim: ClaimView | undefined): boolean {
+  return claim?.restoredAt !== undefined || claim?.overrides !== undefined || claim?.move !== undefined
 }
