@@ -8,13 +8,24 @@ import { whyNotGain } from './gain.ts'
 import { whyOfNode } from './precedence.ts'
 import { isHeldBy } from './sharing.ts'
 
+export interface Assignment {
+  readonly ips: readonly Ip[]
+  /** `ips` come from the status of the Service, and not from its claims. */
+  readonly isStatus: boolean
+}
+
 /**
  * Returns the addresses of the AddressClaims that the Service holds and is not leaving. If there are none, as on the first start after
  * MetalLB, those in its status count.
  */
-export function assignedTo(index: AddressIndex, service: ServiceView): readonly Ip[] {
+export function findAssignment(index: AddressIndex, service: ServiceView): Assignment {
   const held = index.claimsOf(service.key).filter((claim) => isHeldBy(claim, service))
-  return held.length > 0 ? held.map(({ address }) => address) : service.ips
+  if (held.length === 0) return { ips: service.ips, isStatus: true }
+  return { ips: held.map(({ address }) => address), isStatus: false }
+}
+
+export function assignedTo(index: AddressIndex, service: ServiceView): readonly Ip[] {
+  return findAssignment(index, service).ips
 }
 
 /** Returns the addresses that the Service is offered before any new one: its own, and those that a Service of its name had before. */

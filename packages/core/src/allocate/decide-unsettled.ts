@@ -42,7 +42,7 @@ function mayKeep(service: ServiceView, claims: DecidingFacts['claims'], rules: A
   const { ips, request } = service
   if (request.pool !== undefined && rules.pools?.get(request.pool) === undefined) return false
   const holdsAll = ips.map((ip) => claims.get(ip)).every((claim) => claim !== undefined && isHeldBy(claim, service))
-  return holdsAll && whyNotKeep(ips, service, rules, { ignoresHolders: true }) === undefined
+  return holdsAll && whyNotKeep(ips, service, rules, { isStatus: true, ignoresHolders: true }) === undefined
 }
 
 function hasAllFamilies(service: ServiceView | undefined): boolean {

@@ -1,9 +1,13 @@
 import { describe, expect, test } from '@jest/globals'
 import { ip } from '../../../inet/src/testing/addresses.ts'
+import type { AddressIndex } from '../addresses/address-index.ts'
 import { isRefusal } from '../addresses/decision.ts'
+import { findAssignment } from '../addresses/own-addresses.ts'
 import { rebuildAddressIndex } from '../addresses/rebuild-index.ts'
+import type { ClaimView, Move, ServiceView } from '../facts.ts'
 import { reservation } from '../reserve/testing/objects.ts'
-import { addressesToKeep, isSameSet, readRequest } from './keep-addresses.ts'
+import { decide } from './decide.ts'
+import { addressesToKeep, isSameSet, readRequest, whyNotKeep } from './keep-addresses.ts'
 import { claim, pinned, pool, type ServiceFields, service } from './testing/views.ts'
 
 const [V4, V6] = ['192.0.2.7', '2001:db8::7']
@@ -66,4 +70,46 @@ test.each<Partial<ServiceFields>>([{ askReservation: 'door' }, { ask: [V4, '2001
 
 test('a set of addresses differs from a larger one', () => {
   expect([isSameSet([ip(V4)], [ip(V4), ip(V6)]), isSameSet([ip(V6), ip(V4)], [ip(V4), ip(V6)])]).toEqual([false, true])
+})
+
+describe('a copy of the array with the IPs of the status changes no decision', () => {
+  const DESTINATION = ip('192.0.2.9')
+  const HOLDER = service({ name: 'holder', ips: [DESTINATION], ask: [DESTINATION] })
+  const move: Move = { at: 0, to: new Map([['shop/web', [DESTINATION]]]), evicts: [], overrides: [] }
+
+  /** Each read of `ips` returns a new array. The Service has no claim, so only its status names its IPs. */
+  function indexWithCopies(fields: Partial<ServiceFields>, claims: readonly ClaimView[] = []): [ServiceView, AddressIndex] {
+    const original = service({ name: 'web', ips: [V4], ...fields })
+    const view: ServiceView = Object.defineProperty({ ...original }, 'ips', { get: () => [...original.ips] })
+    const index = rebuildAddressIndex({
+      services: new Map([view, HOLDER].map((each) => [each.key, each])),
+      claims: new Map(claims.map((each) => [each.address, each])),
+      config: { pools: [pool('lan', RANGES)], l2Advertisements: [], bgp: undefined },
+      namespaces: new Map(),
+      lbClass: undefined,
+    })
+    return [view, index]
+  }
+
+  test.each<[string, Partial<ServiceFields>, object]>([
+    ['they stay', {}, { decision: 'Kept', ips: [V4] }],
+    ['a second one joins them', { ...DUAL, policy: 'PreferDualStack' }, { decision: 'Granted', how: 'Additional' }],
+    ['they have left the pools', { ips: ['203.0.113.7'] }, { decision: 'Granted', lost: { why: 'OutsideEveryPool' } }],
+    ['one cannot be read', { unreadable: ['nonsense'] }, { decision: 'Granted', lost: { why: 'UnreadableAddresses' } }],
+  ])('if %s', (_, fields, decision) => {
+    expect(decide(...indexWithCopies(fields), 0)).toMatchObject(decision)
+  })
+
+  test('if the Service waits at them for the destination of a move', () => {
+    const [view, index] = indexWithCopies({}, [claim(DESTINATION, HOLDER, { pool: 'lan', move })])
+    expect(index.restores.movesOf(view.key, 0)).toEqual([move])
+    expect(decide(view, index, 0)).toMatchObject({ decision: 'Kept', ips: [V4] })
+  })
+
+  test('if another check is told that they are the status', () => {
+    const [view, index] = indexWithCopies({ unreadable: ['nonsense'] })
+    const { ips, isStatus } = findAssignment(index, view)
+    expect(whyNotKeep(ips, view, index, { isStatus })?.why).toBe('UnreadableAddresses')
+    expect(whyNotKeep(ips, view, index)).toBeUndefined()
+  })
 })

@@ -15,22 +15,26 @@ import {
   type Refusal,
 } from '../addresses/decision.ts'
 import { findAssignablePool } from '../addresses/next-address.ts'
-import { addressesFor } from '../addresses/own-addresses.ts'
+import { type Assignment, addressesFor } from '../addresses/own-addresses.ts'
 import type { ServiceView } from '../facts.ts'
 import type { Pool } from '../pools/pool.ts'
 import { whyNotFor } from '../pools/service-allocation.ts'
 import { reservationHas } from '../reserve/reservations.ts'
 import { isOvertaken, mayBeOutbid } from './unpublished.ts'
 
-/**
- * Returns why the Service could not keep these addresses even if it had their AddressClaims, or undefined if it could. `ignoresHolders`
- * disregards other Services that have them.
- */
+interface KeepOptions {
+  /** The addresses stand for the whole status of the Service, which cannot stay if it also has unreadable entries. */
+  readonly isStatus?: boolean
+  /** Disregards other Services that have the addresses. */
+  readonly ignoresHolders?: boolean
+}
+
+/** Returns why the Service could not keep these addresses even if it had their AddressClaims, or undefined if it could. */
 export function whyNotKeep(
   ips: readonly Ip[],
   service: ServiceView,
   index: AddressIndex,
-  options: { readonly ignoresHolders?: boolean } = {},
+  options: KeepOptions = {},
 ): Refusal | undefined {
   const request = readTerms(service, index)
   const pool = isRefusal(request) ? request : poolToKeep(ips, request, index, options)
@@ -96,42 +100,37 @@ function familiesOfAddresses(ips: readonly Ip[]): IpFamilies | Refusal {
   return first === second ? { why: 'SameFamilyTwice', ips } : 'dual'
 }
 
-interface ToKeep {
-  readonly ips: readonly Ip[]
+export interface ToKeep extends Assignment {
   /** The pool of `ips`. It is undefined if the Service can keep no address. */
   readonly pool: Pool | undefined
   /** Why the Service cannot keep the addresses that its status shows. */
   readonly lost: Refusal | undefined
 }
 
-/**
- * Returns the addresses that the Service can keep: those in its status, or else the first of each family in `request.own`. In the first
- * case `ips` is the very array `service.ips`, and callers test that by identity.
- */
+/** Returns the addresses that the Service can keep: those in its status, or else the first of each family in `request.own`. */
 export function addressesToKeep(request: AllocationRequest, index: AddressIndex): ToKeep {
   const { service, families } = request
+  const poolOfStatus = poolToKeep(service.ips, request, index, { isStatus: true })
+  if (!isRefusal(poolOfStatus)) return { ips: service.ips, isStatus: true, pool: poolOfStatus, lost: undefined }
+  const lost = poolOfStatus.why === 'NoAddress' ? undefined : poolOfStatus
+
   // An address that may be outbid is left to the search, which returns it again unless a reservation has a better one.
   const own = request.own.filter((ip) => !mayBeOutbid(ip, service, index))
   const claimed = familiesOf(families).flatMap((family) => own.find((ip) => familyOf(ip) === family) ?? [])
-  let lost: Refusal | undefined
-  for (const ips of [service.ips, claimed]) {
-    const pool = poolToKeep(ips, request, index)
-    if (!isRefusal(pool)) return { ips, pool, lost }
-    if (ips === service.ips && pool.why !== 'NoAddress') lost = pool
-  }
-  return { ips: [], pool: undefined, lost }
+  const pool = poolToKeep(claimed, request, index)
+  if (isRefusal(pool)) return { ips: [], isStatus: false, pool: undefined, lost }
+  return { ips: claimed, isStatus: false, pool, lost }
 }
 
-/** Returns the pool of these addresses, or why the Service cannot keep them. `ignoresHolders` disregards other Services that have them. */
+/** Returns the pool of these addresses, or why the Service cannot keep them. */
 export function poolToKeep(
   ips: readonly Ip[],
   request: Terms,
   index: AddressIndex,
-  { ignoresHolders = false } = {},
+  { isStatus = false, ignoresHolders = false }: KeepOptions = {},
 ): Pool | Refusal {
   const { service, families, oneIsEnough, invalid, reservation } = request
-  // Unreadable entries matter only when the status itself is checked, which the caller shows by passing that very array.
-  if (ips === service.ips && service.unreadableIps.length > 0) return { why: 'UnreadableAddresses', texts: service.unreadableIps }
+  if (isStatus && service.unreadableIps.length > 0) return { why: 'UnreadableAddresses', texts: service.unreadableIps }
   const present = familiesOfAddresses(ips)
   if (isRefusal(present)) return present
   if (present !== families && !oneIsEnough) return { why: 'FamiliesChanged', ips, wanted: families }
