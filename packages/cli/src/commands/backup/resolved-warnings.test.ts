@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import type { PlainObject } from '@clarion/kinds'
 import { asSaved, type Saved, type SavedKind } from '@clarion/kube/backup'
 import { expect, test } from '@jest/globals'
+import { node } from '../../../../core/src/announce/testing/sample-facts.ts'
 import { createWarningFilter } from './resolved-warnings.ts'
 import { clusterOf } from './testing/cluster.ts'
 
@@ -32,9 +33,13 @@ test('nor does it if the webhook adds which nodes are affected', () => {
   const spec = { communities: ['edge'], nodeSelectors: [{ matchLabels: { rack: 'a' } }] }
   const ofRack = saved('metallb.io/v1beta1', 'BGPAdvertisement', 'rack', spec)
   const community = saved('metallb.io/v1beta1', 'Community', 'all', { communities: [{ name: 'edge', value: '64512:1' }] })
-  const warning = 'BGPAdvertisement/rack, spec.communities[0]: no Community defines "edge" (this affects only n1)'
-  expect(createWarningFilter(clusterOf({}), [POOL, community, ofRack], 0)(ofRack, [warning])).toEqual([])
-  expect(createWarningFilter(clusterOf({}), [POOL, ofRack], 0)(ofRack, [warning])).toEqual([warning])
+  const nodes = [node('n1', { labels: new Map([['rack', 'a']]) }), node('n2')]
+  const cluster = { ...clusterOf({}), nodes: new Map(nodes.map((each) => [each.name, each])) }
+  const bare = 'BGPAdvertisement/rack, spec.communities[0]: no Community defines "edge"'
+  const warnings = [bare, `${bare} (this affects only n1)`]
+  const foreign = `${bare} (says another webhook)`
+  expect(createWarningFilter(cluster, [POOL, community, ofRack], 0)(ofRack, [...warnings, foreign])).toEqual([foreign])
+  expect(createWarningFilter(cluster, [POOL, ofRack], 0)(ofRack, warnings)).toEqual(warnings)
 })
 
 test('it does miss those that it leaves out', () => {
