@@ -1,6 +1,5 @@
 /** Whole speakers start one after the other. IPs spread by the hash while the whole cluster is starting, and never later. */
 import { inElectionOrder } from '@clarion/core'
-import { earlierRelease, RELEASED, whyNoRelease } from '@clarion/lab/cluster/release'
 import { ipOf, rank } from '@clarion/lab/sim/speaker'
 import { expect, test } from '@jest/globals'
 import { followOwners } from './follow-owners.ts'
@@ -74,15 +73,5 @@ test('a node that becomes eligible after its start moves nothing', async () => {
 
 test('nothing spreads if the operator has turned failbacks off', async () => {
   const play = await bootThird('no-return')
-  expect(await play(20_000, `end power-off ${FIRST}`)).not.toContain(FIRST)
-})
-
-const withRelease = whyNoRelease() === undefined ? test : test.skip
-// On a fresh machine the build takes longer than a test may.
-if (withRelease === test) earlierRelease(console.error)
-
-withRelease(`nothing spreads beside a speaker of release ${RELEASED}`, async () => {
-  const play = await bootThird(`released ${SECOND}`)
-  await play(10_000, `end power-off ${SECOND}`)
   expect(await play(20_000, `end power-off ${FIRST}`)).not.toContain(FIRST)
 })

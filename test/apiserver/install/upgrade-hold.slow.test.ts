@@ -15,19 +15,12 @@ const NAMES = numberedNames('web', 3)
 
 type Controller = { readonly programs: ApiPrograms }
 
-/**
- * The first controller assigns the IPs, and holds a typo. Each further one must go on with that hold. The releases compute other tokens, so
- * the last controller must ignore that of the other release, and accept its own.
- */
+/** The first controller assigns the IPs, and holds a typo. Each further one must go on with that hold, and with its token. */
 async function passHoldOn(stage: Stage, [first, ...successors]: readonly [Controller, ...Controller[]]) {
   const start = ({ programs }: Controller) =>
     programs.controller({ preload: [AGED], args: [`--release-delay-seconds=${DELAY_SECONDS}`] })
   const readHold = async ({ log }: RunningProgram) =>
     (await log.message('mass release held', { within: WITHIN_MS }, ({ services }) => services === NAMES.length)).fields
-  const confirm = (token: unknown) => {
-    const annotations = { 'clarion.dev/confirm-release': String(token) }
-    return stage.lane.admin('PATCH', `/api/v1/namespaces/${NAMESPACE}`, { metadata: { annotations } }, MERGE)
-  }
   let controller = await start(first)
   await stage.makeServices(NAMES)
   const before = await Promise.all(NAMES.map((name) => stage.assigned(name, undefined, WITHIN_MS)))
@@ -37,35 +30,23 @@ async function passHoldOn(stage: Stage, [first, ...successors]: readonly [Contro
   }
   const pool = String((stage.witness.now(POOLS_AT)[0]?.metadata as { name: string } | undefined)?.name)
   await stage.lane.admin('PATCH', `${POOLS_AT}/${pool}`, { spec: { addresses: ['198.51.100.0/28'] } }, MERGE)
-  const tokens = [(await readHold(controller)).token]
+  const { token } = await readHold(controller)
 
   for (const successor of successors) {
     await controller.stop()
     controller = await start(successor)
-    tokens.push((await readHold(controller)).token)
+    assert.equal((await readHold(controller)).token, token)
     await controller.log.message('leading', { within: WITHIN_MS })
     await assertHeld()
   }
-  assert.equal(tokens.at(-1), tokens[0], 'a release has the same token when it returns')
-  await confirm(tokens.at(-2))
-  await assertHeld()
-  await confirm(tokens.at(-1))
+  const annotations = { 'clarion.dev/confirm-release': String(token) }
+  await stage.lane.admin('PATCH', `/api/v1/namespaces/${NAMESPACE}`, { metadata: { annotations } }, MERGE)
   for (const name of NAMES) await stage.assigned(name, (address) => address.startsWith('198.51.100.'), WITHIN_MS)
 }
 
-async function open(): Promise<{ readonly stage: Stage; readonly last: Controller }> {
-  const stage = await openStage(['192.0.2.128/28'])
-  return { stage, last: { programs: openApiPrograms(stage.lane.server, stage.lifetime, earlierRelease(console.log).dist) } }
-}
-
 test('a hold of the last release survives the upgrade and a rollback', OPTIONS, async (t) => {
-  const { stage, last } = await open()
+  const stage = await openStage(['192.0.2.128/28'])
   t.after(() => stage.end())
+  const last = { programs: openApiPrograms(stage.lane.server, stage.lifetime, earlierRelease(console.log).dist) }
   await passHoldOn(stage, [last, stage, last])
-})
-
-test('a hold of this release, whose claims record an origin, survives a rollback and the next upgrade', OPTIONS, async (t) => {
-  const { stage, last } = await open()
-  t.after(() => stage.end())
-  await passHoldOn(stage, [stage, last, stage])
 })

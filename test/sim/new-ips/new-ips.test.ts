@@ -383,7 +383,7 @@ describe('a report that is forged or stale moves no Service', () => {
     const site = await open()
     site.create('web', { hasPod })
     await site.sim.after(100)
-    site.sim.stopController() // It leaves the mark behind, as one of 0.16 does.
+    site.sim.stopController() // It leaves the mark behind.
     await site.sim.after(ageMs)
     forge(site)
     site.sim.startController()

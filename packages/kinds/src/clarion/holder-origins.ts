@@ -1,7 +1,7 @@
 /**
  * The annotation in which an AddressClaim records how its holders came by the IP, if that decides when they are established. It is JSON by
- * the Service's uid, so the copy in a backup says nothing about a recreated Service. It can name Services that are no longer holders,
- * because release 0.16 leaves it as it is.
+ * the Service's uid, so the copy in a backup says nothing about a recreated Service. A stored claim can name Services here that are no
+ * longer its holders, and such entries are ignored.
  *
  *     status.clarion.dev/origins: '{"7d0c…": "first"}'
  */
