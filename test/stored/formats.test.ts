@@ -42,7 +42,7 @@ const holdersOf = (claims: Iterable<ClaimView>) =>
   )
 const claimOf = (object: Stored) => viewClaim(addressClaimSchema.parse(object)) as ClaimView
 
-test.each(['0.1', '0.15', '0.16'])('a folder of %s, whose names `on` and `no` are not quoted', async (release) => {
+test.each(['0.1', '0.15', '0.16', '0.17'])('a folder of %s, whose names `on` and `no` are not quoted', async (release) => {
   const facts = await readManifests(join(import.meta.dirname, `folder-${release}`), { namespace: 'metallb-system' })
   expect(facts.faults).toEqual([])
   expect(Object.fromEntries(facts.services.values().map(({ key, ips }) => [key, ips]))).toEqual({
@@ -55,6 +55,12 @@ test.each(['0.1', '0.15', '0.16'])('a folder of %s, whose names `on` and `no` ar
     '192.0.2.130': 'on/web',
   })
   expect(facts.reservations.get('vip')?.chosen).toEqual(['192.0.2.130'])
+})
+
+test('a folder of 0.17 has a quota, and claims that record a first IP', async () => {
+  const { quotas, claims } = await readManifests(join(import.meta.dirname, 'folder-0.17'), { namespace: 'metallb-system' })
+  expect(quotas.get('few')?.spec).toMatchObject({ scope: 'EachNamespace', namespaces: ['on'], ipv4: 4 })
+  expect([...claims.values()].flatMap(({ holders }) => holders.map(({ origin }) => origin))).toEqual(['first', 'first'])
 })
 
 test.each(['0.2', '0.15'])('a kept configuration of %s', (release) => {
