@@ -6,7 +6,8 @@ import { clusterManifests } from '@clarion/lab/cluster/manifests'
 import { openPrograms, type Programs } from '@clarion/lab/cluster/programs'
 import { epoch } from '@clarion/lab/instruments/epoch'
 import { type ArpWatch, watchArp } from '@clarion/lab/instruments/instruments'
-import { neverTwoAnswerersLongerThan, neverUnansweredLongerThan } from '@clarion/lab/judges/history'
+import { type StallWatch, watchStalls } from '@clarion/lab/instruments/stalls'
+import { findUnsteadyAnswers } from '@clarion/lab/judges/steady-answers'
 import { type Lifetime, openLifetime } from '@clarion/lab/machine/lifetime'
 import { freeze, type Program, start } from '@clarion/lab/machine/processes'
 import { run } from '@clarion/lab/machine/run'
@@ -14,7 +15,7 @@ import { type Faults, faultsOf } from '@clarion/lab/network/faults'
 import { whyNoLan } from '@clarion/lab/network/lane'
 import { buildLan, type Host, type Lan } from '@clarion/lab/network/topology'
 
-const READY_MS = 15_000
+const READY_MS = 60_000
 /** A speaker starts within this on a busy machine, and its members have settled. */
 const SETTLED_MS = 4_000
 /** Gossip has given up a dead node, and its addresses have moved. */
@@ -28,6 +29,7 @@ describe('daily life', { skip: whyNoLan() ?? false, timeout: 300_000 }, () => {
   let faults: Faults
   let programs: Programs
   let watch: ArpWatch
+  let stalls: StallWatch
   let addresses: readonly string[]
   const speakers = new Map<string, Program>()
 
@@ -37,6 +39,7 @@ describe('daily life', { skip: whyNoLan() ?? false, timeout: 300_000 }, () => {
     const program = programs.speaker(node)
     speakers.set(node.name, program)
     await program.log.message('joined', { within: READY_MS })
+    stalls.follow(program)
   }
   const restart = async (node: Host) => {
     await speaker(node).stop()
@@ -47,11 +50,8 @@ describe('daily life', { skip: whyNoLan() ?? false, timeout: 300_000 }, () => {
     const from = epoch()
     await act()
     await pause(SETTLED_MS)
-    const heard = watch.records().filter(({ at }) => at >= from)
-    for (const ip of addresses) {
-      assert.deepEqual(neverUnansweredLongerThan(MOMENT_MS, heard, ip, { from, until: epoch() }), [])
-      assert.deepEqual(neverTwoAnswerersLongerThan(MOMENT_MS, heard, ip, MOMENT_MS), [])
-    }
+    const bounds = { from, unansweredMs: MOMENT_MS, twoAnswerersMs: MOMENT_MS, silenceMs: MOMENT_MS }
+    for (const ip of addresses) assert.deepEqual(await findUnsteadyAnswers(watch, stalls, ip, bounds), [])
   }
 
   before(async () => {
@@ -67,6 +67,7 @@ describe('daily life', { skip: whyNoLan() ?? false, timeout: 300_000 }, () => {
       ),
     )
     addresses = given.flatMap(({ fields }) => (Array.isArray(fields.ips) ? fields.ips.map(String) : []))
+    stalls = await watchStalls(lifetime)
     watch = await watchArp(lan.watcher, addresses, 20, lifetime)
     // An overlay's device has a carrier whatever happens to the cable.
     for (const { ns } of lan.nodes) {

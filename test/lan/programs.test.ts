@@ -10,7 +10,9 @@ import { clusterManifests, HTTP_PORT, UDP_PORT, WEB } from '@clarion/lab/cluster
 import { openPrograms, type Programs } from '@clarion/lab/cluster/programs'
 import { epoch } from '@clarion/lab/instruments/epoch'
 import { type ArpWatch, getHttp, serve, startMeter, watchArp } from '@clarion/lab/instruments/instruments'
-import { neverTwoAnswerersLongerThan, neverUnansweredLongerThan } from '@clarion/lab/judges/history'
+import { type StallWatch, watchStalls } from '@clarion/lab/instruments/stalls'
+import { neverTwoAnswerersLongerThan } from '@clarion/lab/judges/history'
+import { findUnsteadyAnswers } from '@clarion/lab/judges/steady-answers'
 import { type Lifetime, openLifetime } from '@clarion/lab/machine/lifetime'
 import { judge, type Program } from '@clarion/lab/machine/processes'
 import { type Faults, faultsOf } from '@clarion/lab/network/faults'
@@ -42,6 +44,7 @@ describe('three speakers and a controller', { skip: whyNoLan() ?? false, timeout
   let faults: Faults
   let programs: Programs
   let watch: ArpWatch
+  let stalls: StallWatch
   let web: string
   let controller: Program
   const speakers = new Map<string, Program>()
@@ -63,6 +66,7 @@ describe('three speakers and a controller', { skip: whyNoLan() ?? false, timeout
     const program = programs.speaker(node, FLAGS, [BLOCK_MAIN])
     speakers.set(node.name, program)
     await program.log.message('joined', { within: READY_MS })
+    stalls.follow(program)
     return program
   }
   const answersFrom = (ip: string, node: Host, since: number, within: number) =>
@@ -85,6 +89,7 @@ describe('three speakers and a controller', { skip: whyNoLan() ?? false, timeout
     controller = programs.controller({ ns: lan.switchNs })
     const given = await controller.log.message('ip allocated', { within: READY_MS }, (f) => f.service === WEB)
     web = String((given.fields.ips as unknown[])[0])
+    stalls = await watchStalls(lifetime)
     watch = await watchArp(lan.watcher, [web], 20, lifetime)
     await Promise.all(lan.nodes.map((node) => serve(node, { http: HTTP_PORT, udp: UDP_PORT }, lifetime)))
     await Promise.all(lan.nodes.map(startSpeaker))
@@ -159,7 +164,7 @@ describe('three speakers and a controller', { skip: whyNoLan() ?? false, timeout
     await meter.answeredBy(second(web).name, READY_MS)
     const { lost } = await meter.stop()
     assert.equal(lost, 0)
-    assert.deepEqual(neverUnansweredLongerThan(500, heard(asked - 500), web, { from: asked - 500, until: epoch() }), [])
+    assert.deepEqual(await findUnsteadyAnswers(watch, stalls, web, { from: asked - 500, unansweredMs: 500 }), [])
     oneAtATime(asked, 1_000)
     await startSpeaker(first(web))
     await answersFrom(web, first(web), epoch(), READY_MS)

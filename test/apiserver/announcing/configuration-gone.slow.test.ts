@@ -9,7 +9,8 @@ import { electionOrder } from '@clarion/lab/cluster/election'
 import { NAMESPACE } from '@clarion/lab/cluster/manifests'
 import { epoch } from '@clarion/lab/instruments/epoch'
 import { type ArpWatch, watchArp } from '@clarion/lab/instruments/instruments'
-import { neverUnansweredLongerThan } from '@clarion/lab/judges/history'
+import { type StallWatch, watchStalls } from '@clarion/lab/instruments/stalls'
+import { findUnsteadyAnswers } from '@clarion/lab/judges/steady-answers'
 import type { Program } from '@clarion/lab/machine/processes'
 import { whyNoLan } from '@clarion/lab/network/lane'
 import { buildLan, type Host, type Lan } from '@clarion/lab/network/topology'
@@ -36,6 +37,7 @@ describe('speakers without their configuration', { skip: whyNoLan() ?? false, ti
   let stage: Stage
   let lan: Lan
   let watch: ArpWatch
+  let stalls: StallWatch
   let controller: RunningProgram
   let kubeconfig: string
   const speakers = new Map<string, Program>()
@@ -50,6 +52,7 @@ describe('speakers without their configuration', { skip: whyNoLan() ?? false, ti
     const program = stage.programs.speaker(node, kubeconfig, ['--failover-return-after=1'])
     speakers.set(node.name, program)
     await program.log.message('joined', { within: READY_MS })
+    stalls.follow(program)
   }
   const restart = async (node: Host) => {
     assert.equal(await speaker(node).stop(), 'ended with code 0')
@@ -63,12 +66,8 @@ describe('speakers without their configuration', { skip: whyNoLan() ?? false, ti
       `${node.name} to answer`,
       READY_MS,
     )
-  const answeredSince = async (since: number) => {
-    const now = epoch()
-    await watch.waitFor((c) => c.ip === ADDRESS && c.at > now, 'anybody to answer', READY_MS)
-    const records = watch.records().filter((r) => r.ip === ADDRESS && r.at >= since && r.at <= now)
-    assert.deepEqual(neverUnansweredLongerThan(UNANSWERED_MS, records, ADDRESS, { from: since, until: now }), [])
-  }
+  const answeredSince = async (from: number) =>
+    assert.deepEqual(await findUnsteadyAnswers(watch, stalls, ADDRESS, { from, unansweredMs: UNANSWERED_MS }), [])
   const makeAdvertisement = async () => {
     const object = { apiVersion: 'metallb.io/v1beta1', kind: 'L2Advertisement', metadata: { name: 'all' } }
     await stage.lane.admin('POST', `${METALLB_AT}/l2advertisements`, { ...object, spec: { interfaces: ['eth0'] } })
@@ -101,6 +100,7 @@ describe('speakers without their configuration', { skip: whyNoLan() ?? false, ti
     controller = await programs.controller()
     await makeServed(stage, 'web', lan.nodes)
     assert.equal(await stage.assigned('web'), ADDRESS)
+    stalls = await watchStalls(lifetime)
     watch = await watchArp(lan.watcher, [ADDRESS], 20, lifetime)
     await Promise.all(lan.nodes.map(startSpeaker))
     await answers(owner(), 0)

@@ -8,7 +8,8 @@ import { electionOrder } from '@clarion/lab/cluster/election'
 import { HTTP_PORT, NAMESPACE, UDP_PORT } from '@clarion/lab/cluster/manifests'
 import { epoch } from '@clarion/lab/instruments/epoch'
 import { type ArpWatch, getHttp, serve, watchArp } from '@clarion/lab/instruments/instruments'
-import { neverTwoAnswerersLongerThan, neverUnansweredLongerThan } from '@clarion/lab/judges/history'
+import { type StallWatch, watchStalls } from '@clarion/lab/instruments/stalls'
+import { findUnsteadyAnswers } from '@clarion/lab/judges/steady-answers'
 import type { Program } from '@clarion/lab/machine/processes'
 import { type Faults, faultsOf } from '@clarion/lab/network/faults'
 import { whyNoLan } from '@clarion/lab/network/lane'
@@ -41,6 +42,7 @@ describe('three speakers and a controller at an API server', { skip: whyNoLan() 
   let lan: Lan
   let faults: Faults
   let watch: ArpWatch
+  let stalls: StallWatch
   let controller: RunningProgram
   let kubeconfig: string
   const speakers = new Map<string, Program>()
@@ -56,6 +58,7 @@ describe('three speakers and a controller at an API server', { skip: whyNoLan() 
     const program = stage.programs.speaker(node, kubeconfig, ['--failover-return-after=1'])
     speakers.set(node.name, program)
     await program.log.message('joined', { within: READY_MS })
+    stalls.follow(program)
   }
   const answersFrom = (ip: string, node: Host, since: number, within: number) =>
     watch.waitFor(
@@ -64,14 +67,9 @@ describe('three speakers and a controller at an API server', { skip: whyNoLan() 
       within,
     )
   const heard = (ip: string, since: number) => watch.records().filter((r) => r.ip === ip && r.at >= since)
-  /** From then until now, only this node answers. Earlier frames are known when a later one is. */
-  const alwaysAnswered = async (ip: string, since: number) => {
-    const now = epoch()
-    await watch.waitFor((c) => c.ip === ip && c.at > now, `anybody to answer for ${ip}`, READY_MS)
-    const records = heard(ip, since).filter(({ at }) => at <= now)
-    assert.deepEqual(neverUnansweredLongerThan(UNANSWERED_MS, records, ip, { from: since, until: now }), [])
-    assert.deepEqual(neverTwoAnswerersLongerThan(0, records, ip), [])
-  }
+  /** From then until now, one node at a time answers. */
+  const alwaysAnswered = async (ip: string, from: number) =>
+    assert.deepEqual(await findUnsteadyAnswers(watch, stalls, ip, { from, unansweredMs: UNANSWERED_MS, twoAnswerersMs: 0 }), [])
   const readiness = async (node: Host) => (await getHttp(node, HEALTH, stage.lifetime)).status
   const notReady = async (node: Host) => {
     const { status, body } = await getHttp(node, HEALTH, stage.lifetime)
@@ -103,6 +101,7 @@ describe('three speakers and a controller at an API server', { skip: whyNoLan() 
     await controller.log.message('gossip secret created', { within: READY_MS })
     await makeServed(stage, 'web', lan.nodes)
     await stage.assigned('web')
+    stalls = await watchStalls(lifetime)
     watch = await watchArp(lan.watcher, ['192.0.2.128'], 20, lifetime)
     await Promise.all(lan.nodes.map((node) => serve(node, { http: HTTP_PORT, udp: UDP_PORT }, lifetime)))
     await Promise.all(lan.nodes.map(startSpeaker))
@@ -155,7 +154,8 @@ describe('three speakers and a controller at an API server', { skip: whyNoLan() 
     console.log(`  figures: taken over ${Math.round(taken.at - died)} ms after the node died, without an API server`)
     await Promise.all([back, restarted])
     await alwaysAnswered(web, taken.at)
-    assert.deepEqual(neverUnansweredLongerThan(UNANSWERED_MS, heard(web, since), web, { from: since, until: died }), [])
+    const whileAlive = { from: since, until: died, unansweredMs: UNANSWERED_MS }
+    assert.deepEqual(await findUnsteadyAnswers(watch, stalls, web, whileAlive), [])
     if (first(missed) !== owner) await alwaysAnswered(missed, since)
     const [alive] = lan.nodes.filter((node) => node !== owner && node !== second(web))
     assert.ok(alive !== undefined)

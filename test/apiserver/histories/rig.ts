@@ -8,7 +8,6 @@
  */
 import { join } from 'node:path'
 import { NAMESPACE } from '@clarion/lab/cluster/manifests'
-import { OWN_CPU_SHARE } from '@clarion/lab/cluster/programs'
 import { nodeProgram, type Program, start } from '@clarion/lab/machine/processes'
 import { ipBatch, run } from '@clarion/lab/machine/run'
 import { type Faults, faultsOf } from '@clarion/lab/network/faults'
@@ -107,7 +106,7 @@ function buildRig(stage: Stage, { controllerArgs = [], speakerArgs = [], portOf 
   }
   // As in the manifests, a speaker with this flag waits for the gossip Secret. Without it, an early one would gossip without a key.
   const flags = ['--ml-secret-key-path', lane.server.folder, ...speakerArgs]
-  const startSpeaker = (host: Host) => awaitLine(programs.speaker(host, ofSpeaker, flags, OWN_CPU_SHARE), 'joined')
+  const startSpeaker = (host: Host) => awaitLine(programs.speaker(host, ofSpeaker, flags), 'joined')
   let cuts = 0
   return {
     stage,

@@ -2,6 +2,7 @@
 
 import { join } from 'node:path'
 import { NAMESPACE, SPEAKER_LABELS } from '@clarion/lab/cluster/manifests'
+import { OWN_CPU_SHARE } from '@clarion/lab/cluster/programs'
 import type { Lifetime } from '@clarion/lab/machine/lifetime'
 import { nodeProgram, type Program, start } from '@clarion/lab/machine/processes'
 import type { Host } from '@clarion/lab/network/topology'
@@ -27,7 +28,7 @@ export interface ApiPrograms {
     readonly preload?: readonly string[]
   }): Promise<RunningProgram>
   /** A speaker on a node of a LAN; its gossip is bound to the node's address. */
-  speaker(host: Host, kubeconfig: string, args?: readonly string[], inside?: readonly string[]): Program
+  speaker(host: Host, kubeconfig: string, args?: readonly string[]): Program
 }
 
 export function openApiPrograms(server: ApiServer, lifetime: Lifetime, dist = DIST): ApiPrograms {
@@ -47,10 +48,16 @@ export function openApiPrograms(server: ApiServer, lifetime: Lifetime, dist = DI
         },
       }
     },
-    speaker(host, kubeconfig, args = [], inside = []) {
+    speaker(host, kubeconfig, args = []) {
       const own = ['--node-name', host.name, '--ml-bindaddr', host.ip, '--ml-labels', SPEAKER_LABELS, '--kubeconfig', kubeconfig]
       return start(
-        { name: `speaker ${host.name}`, host, inside, ...nodeProgram(join(dist, 'speaker.mjs'), [...own, ...args]), env },
+        {
+          name: `speaker ${host.name}`,
+          host,
+          inside: OWN_CPU_SHARE,
+          ...nodeProgram(join(dist, 'speaker.mjs'), [...own, ...args]),
+          env,
+        },
         lifetime,
       )
     },
