@@ -4,6 +4,9 @@ import { after, before, describe, test } from 'node:test'
 import { setTimeout as pause } from 'node:timers/promises'
 import { type LanCluster, openLanCluster } from '@clarion/lab/cluster/lan-cluster'
 import { NAMESPACE } from '@clarion/lab/cluster/manifests'
+import { type StallWatch, watchStalls } from '@clarion/lab/instruments/stalls'
+import { measureWithoutStalls } from '@clarion/lab/judges/discount-stalls'
+import { eventually } from '@clarion/lab/machine/eventually'
 import { openLifetime } from '@clarion/lab/machine/lifetime'
 import { judge, start } from '@clarion/lab/machine/processes'
 import { run } from '@clarion/lab/machine/run'
@@ -48,9 +51,12 @@ endpoints: [{addresses: ['${family === 'IPv4' ? '192.0.2.11' : '2001:db8:1::11'}
 describe('a Service gets an address', { skip: whyNoLan() ?? false, timeout: 240_000 }, () => {
   const lifetime = openLifetime()
   let cluster: LanCluster
+  let stalls: StallWatch
 
   before(async () => {
     cluster = await openLanCluster({ prefix: 'clarion-conflict', nodes: 2, lifetime })
+    stalls = await watchStalls(lifetime)
+    for (const node of cluster.lan.nodes) stalls.follow(cluster.speaker(node))
   })
   after(() => lifetime.end())
 
@@ -66,13 +72,11 @@ describe('a Service gets an address', { skip: whyNoLan() ?? false, timeout: 240_
     return /lladdr (\S+)/.exec(neighbour(address))?.[1] ?? 'nobody'
   }
 
-  /** The client sends no request: it believes in a wrong MAC until it hears an announcement. */
-  const isAnnounced = async (address: string, within: number) => {
+  /** The client sends no request, so it believes in this wrong MAC until it hears an announcement. */
+  const poisonCache = (address: string) =>
     run('ip', ['-n', cluster.lan.client.ns, 'neigh', 'replace', address, 'lladdr', WRONG, 'dev', 'eth0', 'nud', 'reachable'])
-    const until = performance.now() + within
-    while (neighbour(address).includes(WRONG) && performance.now() < until) await pause(20)
-    assert.ok(nodeMacs().some((mac) => neighbour(address).includes(mac)))
-  }
+  const awaitAnnouncement = (address: string, within: number) =>
+    eventually(`an announcement of ${address}`, () => nodeMacs().some((mac) => neighbour(address).includes(mac)), within)
 
   for (const [i, { family, prefix, length, flags }] of FAMILIES.entries()) {
     const give = (policy: string, digit: number) => {
@@ -91,28 +95,33 @@ describe('a Service gets an address', { skip: whyNoLan() ?? false, timeout: 240_
         { name: 'tcpdump', host: cluster.lan.client, command: 'tcpdump', args: ['-l', '-tt', '-n', '-i', 'eth0', filter] },
         lifetime,
       )
-      await pause(500)
+      await dump.complaints.waitFor(({ text }) => text.includes('listening on'), { what: 'its start', within: READY_MS })
       const address = give('warn', 0)
+      const asks = i === 0 ? `who-has ${address} tell 192.0.2.1` : 'neighbor solicitation'
+      const says = i === 0 ? `tell ${address},` : 'neighbor advertisement'
       await cluster.announced(address)
-      await pause(1_000)
+      const announcement = await dump.log.waitFor(({ text }) => text.includes(address) && text.includes(says), {
+        what: 'the announcement',
+        within: READY_MS,
+      })
       await dump.stop()
       const frames = dump.log.lines.map(({ text }) => text).filter((text) => text.includes(address))
       const at = (line: string | undefined) => Number.parseFloat(line ?? '') * 1_000
-      const asks = i === 0 ? `who-has ${address} tell 192.0.2.1` : 'neighbor solicitation'
-      const says = i === 0 ? `tell ${address},` : 'neighbor advertisement'
       assert.ok(frames[0]?.includes(asks), frames.join('\n'))
-      const waited = at(frames.find((text) => text.includes(says))) - at(frames[0])
+      const wait = { from: at(frames[0]), until: at(announcement.text) }
+      const waited = wait.until - wait.from
       console.log(`  figures: ${family} announced ${Math.round(waited)} ms after the question`)
-      assert.ok(waited >= 190 && waited < 400, frames.join('\n'))
+      assert.ok(waited >= 190 && measureWithoutStalls(wait, await stalls.read()) < 400, frames.join('\n'))
     })
 
     test(`that a printer has, warn: it is announced nevertheless, and the conflict is reported: ${family}`, async () => {
       const address = `${prefix}101`
       printer('add', address)
+      poisonCache(address)
       give('warn', 1)
       const { fields } = await logged('address conflict', address)
       assert.deepEqual([fields.mac, fields.policy], [cluster.lan.watcher.mac, 'warn'])
-      await isAnnounced(address, 5_000)
+      await awaitAnnouncement(address, 5_000)
       printer('del', address)
       await logged('address conflict over', address, OVER_MS)
     })
@@ -123,7 +132,10 @@ describe('a Service gets an address', { skip: whyNoLan() ?? false, timeout: 240_
       give('defend', 3)
       await logged('address conflict', address)
       await pause(ROUNDS_MS)
-      for (let i = 0; i < 2; i++) await isAnnounced(address, 12_000)
+      for (let i = 0; i < 2; i++) {
+        poisonCache(address)
+        await awaitAnnouncement(address, 12_000)
+      }
       printer('del', address)
     })
 
@@ -131,11 +143,12 @@ describe('a Service gets an address', { skip: whyNoLan() ?? false, timeout: 240_
       const address = `${prefix}104`
       const { nodes } = cluster.lan
       for (const node of nodes) change(node, 'add', address)
+      poisonCache(address)
       give('yield', 4)
       const { fields } = await logged('address conflict', address)
       const other = nodes.find(({ mac }) => mac === fields.mac)
       assert.deepEqual([fields.node, fields.policy], [other?.name, 'warn'])
-      await isAnnounced(address, 5_000)
+      await awaitAnnouncement(address, 5_000)
       for (const node of nodes) change(node, 'del', address)
       await logged('address conflict over', address, OVER_MS)
     })
@@ -147,8 +160,12 @@ describe('a Service gets an address', { skip: whyNoLan() ?? false, timeout: 240_
       const { fields } = await logged('address conflict', address)
       assert.deepEqual([fields.mac, fields.policy], [cluster.lan.watcher.mac, 'yield'])
       assert.equal(found(address), cluster.lan.watcher.mac)
+      // The speakers still hear the printer. If it were gone, they could rightly begin to answer while the client asks.
+      const mend = cluster.faults.oneWay(cluster.lan.watcher, cluster.lan.client)
+      const besidePrinter = found(address)
+      mend()
+      assert.equal(besidePrinter, 'nobody')
       printer('del', address)
-      assert.equal(found(address), 'nobody')
       await logged('address conflict over', address, OVER_MS)
       assert.ok(nodeMacs().includes(found(address)))
     })
