@@ -29,6 +29,14 @@ const fs = require('node:fs')
 const [address] = /http:[^"]+/.exec(fs.readFileSync(new URL(process.argv[2]), 'utf8'))
 fetch(address).then((response) => response.text()).then((page) => fs.writeFileSync(__filename + '.html', page))`
 
+/** Returns the pid of the node's speaker, if it descends from this process. */
+function findSpeaker(pid: number, node: string): number | undefined {
+  const words = readFileSync(`/proc/${pid}/cmdline`, 'utf8').split(/[\0=]/)
+  if (words[words.indexOf('--node-name') + 1] === node) return pid
+  const children = readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').match(/\d+/g) ?? []
+  return children.map((child) => findSpeaker(Number(child), node)).find((found) => found !== undefined)
+}
+
 function openMachine(t: TestContext) {
   const lifetime = openLifetime()
   t.after(() => lifetime.end())
@@ -60,8 +68,16 @@ describe('the machine’s network', { skip: whyNoLan() ?? false, timeout: 600_00
     await demo.log.waitFor(({ text }) => text.includes('Type `pull n1`'), { what: 'the end of the last act', within: 180_000 })
     assert.match(readFileSync(`${browser}.html`, 'utf8'), /src="main\.js"/)
 
+    const acts = demo.log.mark()
     const page = machine.startScript(FOLLOW_PAGE, address)
+    // The page would still reach the speaker of an unplugged node through its socket, and take the node for dead only until its next line.
     demo.tell('pull n3')
+    await demo.log.waitFor(({ text }) => text.includes('The cable of n3 is out'), {
+      what: 'the pull',
+      within: 60_000,
+      since: acts,
+    })
+    process.kill(findSpeaker(demo.pid, 'n3') ?? assert.fail('the demo has no speaker on n3'), 'SIGKILL')
     // The page speaks of the node's pods only after it has dialled the node in vain.
     await page.log.waitFor(({ text }) => text.includes('pods on a lost node'), {
       what: 'the pods of a dead node',
