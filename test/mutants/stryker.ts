@@ -1,6 +1,6 @@
 /**
  * `npm run test:stryker -- [--all-tests] [COMMIT]`: Stryker mutates the lines of packages/ that differ from the commit, by default HEAD,
- * and runs quick tests that import them. Only this command installs it, in the user's cache.
+ * and runs quick tests that reach them. Only this command installs it, in the user's cache.
  */
 import { execFileSync, spawnSync } from 'node:child_process'
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
@@ -8,9 +8,11 @@ import { join } from 'node:path'
 import { cacheFolder } from '@clarion/lab/machine/cache-folder'
 import { readArguments } from '../../scripts/arguments.ts'
 import { JEST_FLAGS, ROOT, TOOL_ENV } from '../../scripts/tools.ts'
-import { findImportingTests, selectNearestTests } from '../lanes/affected.ts'
+import { findImportingTests } from '../lanes/affected.ts'
 import { findChangedLines } from '../lanes/changed-files.ts'
 import { findQuickUnitTests, SUITE_ENV } from '../lanes/suites.ts'
+import { chooseTests, isInRanges, selectReaching } from './choose-tests.ts'
+import { measureReach } from './measure-reach.ts'
 import { describeScore } from './stryker-score.ts'
 
 const VERSION = '10.1.1'
@@ -41,26 +43,27 @@ if (!existsSync(STRYKER)) {
 
 const filesOf = (ranges: readonly string[]): ReadonlySet<string> => new Set(ranges.map((range) => range.replace(/:.*/, '')))
 
-/** Jest loads every test file again for each mutation, and dozens of them import a central table. */
-function chooseTests(): readonly string[] {
+/** Returns the changed tests, and tests that run the changed code. */
+function findTests(): readonly string[] {
   const quick = new Set(findQuickUnitTests())
-  if (values['all-tests']) return [...quick]
-  const nearest = [...filesOf(mutate)].flatMap((file) =>
-    selectNearestTests(
-      file,
-      [...findImportingTests([file])].filter((test) => quick.has(test)),
-    ),
+  const paths = [...filesOf(mutate)]
+  const importing = [...findImportingTests(paths)].filter((test) => quick.has(test))
+  console.log(`Running the ${importing.length} test files that import your change, to see which of them reach it …`)
+  const reachesByPath = [...Map.groupBy(measureReach(paths, importing), ({ path }) => path)]
+  const reaching = new Set(reachesByPath.flatMap(([, reaches]) => selectReaching(reaches).map(({ test }) => test)))
+  const thorough = reachesByPath.flatMap(([path, reaches]) =>
+    chooseTests(path, (piece) => isInRanges(mutate, path, piece), reaches),
   )
-  const chosen = [...filesOf([...changed, ...nearest])].filter((file) => quick.has(file))
-  console.log(`Test files: ${chosen.length}, the changed and the nearest ones. --all-tests takes all that import your change.`)
+  const chosen = [...filesOf([...changed, ...(values['all-tests'] ? reaching : thorough)])].filter((file) => quick.has(file))
+  console.log([`${reaching.size} reach it, and --all-tests takes them all. Stryker runs:`, ...chosen].join('\n  '))
   return chosen
 }
 
 const config = join(ROOT, 'node_modules', '.stryker.json')
 const report = join(ROOT, 'node_modules', '.stryker-report.json')
-const testMatch = chooseTests().map((path) => `<rootDir>/${path}`)
+const testMatch = findTests().map((path) => `<rootDir>/${path}`)
 if (testMatch.length === 0) {
-  console.error('No quick test imports your change. Write one beside it.')
+  console.error('No quick test runs your change. Write one beside it.')
   process.exit(1)
 }
 writeFileSync(
