@@ -19,7 +19,8 @@ export default {
     '<rootDir>/test/kubernetes/',
   ],
   maxWorkers: Math.min(8, availableParallelism()), // Jest would leave one of two cores idle
-  testTimeout: 30_000, // a busy machine is no failure; what must be fast is asserted by its test
+  // This only ends a test that hangs, so give no test a shorter limit: a busy machine stretches a virtual clock too.
+  testTimeout: 300_000,
   extensionsToTreatAsEsm: ['.ts'],
   transform: { '\\.ts$': '<rootDir>/test/lanes/jest-transform.mjs' },
   testSequencer: '<rootDir>/test/lanes/jest-sequencer.mjs',

@@ -124,7 +124,7 @@ test('thousands of such records fit into the annotation', async () => {
   const report = site.sim.facts.reservations.get('netbox-big')?.netbox
   expect(report && netBoxReportText(report).length).toBeLessThan(128 * 1_024)
   expect(await site.create('web')).toEqual(['198.18.19.136'])
-}, 30_000)
+})
 
 test.each([403, 409])('a deletion that is refused with %d concerns one record', async (status) => {
   await site.create('web')

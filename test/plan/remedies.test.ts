@@ -332,18 +332,14 @@ for (const [why, cases] of Object.entries(CASES)) {
     Object.entries(waysOut).map(([words, way]) => [words, cause, way, lacksNamespace] as const),
   )
   describe(why, () => {
-    test.each(rows)(
-      '%s',
-      async (words, cause, way, lacksNamespace) => {
-        const { stage, remedy } = await causeRefusal(why, cause, lacksNamespace)
-        expect(remedy).toContain(words)
-        await stage.apply(typeof way === 'function' ? way(remedy) : way, words.startsWith('wait') ? 700_000 : 90_000)
-        expect(stage.decisions().get('shop/web')).toMatchObject({
-          decision: 'Kept',
-          ips: stage.facts.services.get('shop/web')?.ips,
-        })
-      },
-      120_000,
-    )
+    test.each(rows)('%s', async (words, cause, way, lacksNamespace) => {
+      const { stage, remedy } = await causeRefusal(why, cause, lacksNamespace)
+      expect(remedy).toContain(words)
+      await stage.apply(typeof way === 'function' ? way(remedy) : way, words.startsWith('wait') ? 700_000 : 90_000)
+      expect(stage.decisions().get('shop/web')).toMatchObject({
+        decision: 'Kept',
+        ips: stage.facts.services.get('shop/web')?.ips,
+      })
+    })
   })
 }

@@ -52,4 +52,4 @@ test('all Services of a restored claim get its address', async () => {
     if (ips.some((ip) => ip !== RESTORED_IP)) faults.push(`seed ${seed}: ${ips}`)
   }
   expect(faults).toEqual([])
-}, 240_000)
+})

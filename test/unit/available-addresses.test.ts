@@ -138,4 +138,4 @@ test('each view counts as many free IPs as new Services get, and the pool is exh
     }),
     { numRuns: 300 },
   )
-}, 120_000)
+})

@@ -57,4 +57,4 @@ test('a finished installation is not repeated, but a repair that has failed at i
   const repair = [installs(1), installs(0), installs(0)]
   rmSync(copy, { recursive: true })
   expect({ first, repair }).toEqual({ first: [true, false], repair: [true, true, false] })
-}, 30_000)
+})

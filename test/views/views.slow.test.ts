@@ -5,13 +5,9 @@ import { findBreaches } from './play.ts'
 import { Stage } from './stage.ts'
 
 /** `npm run test:views` plays more seeds, and prints the history of one that fails. */
-test.each([1, 2, 3, 4, 6, 1001])(
-  'each view tells what the wire shows in the history %i',
-  async (seed) => {
-    expect(await findBreaches(drawHistory(seed))).toEqual([])
-  },
-  120_000,
-)
+test.each([1, 2, 3, 4, 6, 1001])('each view tells what the wire shows in the history %i', async (seed) => {
+  expect(await findBreaches(drawHistory(seed))).toEqual([])
+})
 
 test.each([
   ['a stand-in ends because its own uplink is cut', 4025],
@@ -38,13 +34,9 @@ test.each([
   ['a group was cut off while it was alone, so that the views must admit their doubt', 4147],
   ['a node has booted during a cut, and is then left alone on a LAN without a gateway', 70059],
   ['a cut ends while the other node is cut off too, so that the page must forget it', 81064],
-])(
-  'each view tells what the wire shows when %s (history %i)',
-  async (_, seed) => {
-    expect(await findBreaches(drawHistory(seed))).toEqual([])
-  },
-  120_000,
-)
+])('each view tells what the wire shows when %s (history %i)', async (_, seed) => {
+  expect(await findBreaches(drawHistory(seed))).toEqual([])
+})
 
 /** No view can tell these two apart, so `isDecidable` of the judge leaves such a cut out. */
 test('a limit: the speakers say the same whether or not clients reach a group that was split off while it was alone', async () => {
@@ -67,4 +59,4 @@ test('a limit: the speakers say the same whether or not clients reach a group th
   const filtered = await play(['heartbeats', 'gossip', 'other'].map((traffic) => `filter ${traffic} n1,n3 <> n2`))
   expect(cutOff.states).toEqual(filtered.states)
   expect([cutOff.answering, filtered.answering]).toEqual([['n2'], ['n2', 'n3']])
-}, 120_000)
+})

@@ -35,14 +35,10 @@ async function examine(count: number, connects: 'always' | 'if healthy') {
 test.each([
   [2, 'Works', 0],
   [501, 'CannotTell', 1],
-])(
-  'with %i working Services the outcome is %s, and %i are untested',
-  async (count, outcome, untested) => {
-    const { verdict } = await examine(count, 'always')
-    expect([verdict.outcome, verdict.untested.services.length]).toEqual([outcome, untested])
-  },
-  30_000,
-)
+])('with %i working Services the outcome is %s, and %i are untested', async (count, outcome, untested) => {
+  const { verdict } = await examine(count, 'always')
+  expect([verdict.outcome, verdict.untested.services.length]).toEqual([outcome, untested])
+})
 
 test.each([
   ['if healthy', false],

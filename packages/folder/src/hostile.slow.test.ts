@@ -66,7 +66,7 @@ describe('ten thousand nonsense objects', () => {
       during: true,
       after: true,
     })
-  }, 120_000)
+  })
 
   test('a view does not keep its source text in memory', async () => {
     const watched = await folder.open()
@@ -79,7 +79,7 @@ describe('ten thousand nonsense objects', () => {
     }
     await watched.until(() => watched.facts.services.size === 21)
     expect(heap() - before).toBeLessThan(5 * MB) // the texts: 20 MB
-  }, 30_000)
+  })
 
   test('files that are no YAML, each with its own reason', async () => {
     const texts = [
@@ -103,5 +103,5 @@ describe('ten thousand nonsense objects', () => {
     await watched.until(() => new Set(watched.facts.faults.map(({ where }) => where.replace(/:\d+$/, ''))).size === texts.length)
     expect(watched.facts.faults.length).toBeLessThanOrEqual(10 * texts.length)
     expect(watched.facts.services.has('web/a')).toBe(true)
-  }, 30_000)
+  })
 })

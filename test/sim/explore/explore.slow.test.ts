@@ -18,11 +18,8 @@ function listBreaches(cases: typeof CASES) {
   })
 }
 
-test(
-  'a sample of all pairs of faults has no breach',
-  () => expect(listBreaches(CASES.filter((_, i) => i % EVERY === 0))).toEqual([]),
-  60_000,
-)
+test('a sample of all pairs of faults has no breach', () =>
+  expect(listBreaches(CASES.filter((_, i) => i % EVERY === 0))).toEqual([]))
 
 test('no pair of a short pause of the holder and a cut of the next node has a breach', () => {
   const isChosen = ({ faults }: (typeof CASES)[number]) =>
@@ -31,13 +28,13 @@ test('no pair of a short pause of the holder and a cut of the next node has a br
     )
   expect(CASES.filter(isChosen)).toHaveLength(8 * OFFSETS_MS.length)
   expect(listBreaches(CASES.filter(isChosen))).toEqual([])
-}, 60_000)
+})
 
 test('a node that hears for a moment between two faults takes nothing', () => {
   const cases = [...listCases([2_640])].filter(({ faults }) => faults.every(({ kind }) => kind === 'deaf'))
   expect(cases).not.toHaveLength(0)
   expect(listBreaches(cases)).toEqual([])
-}, 60_000)
+})
 
 test('a case is a history for whole speakers, with the same order of candidates', () => {
   const history = parseHistory(CASES.slice(-1).flatMap(historyOf).join('\n'))

@@ -14,17 +14,13 @@ test.each([
   ['both cables are pulled', TWO, { kind: 'cable-out', nodes: TWO, ms: 600 }],
   ['the holder pauses', TWO, { kind: 'pause', nodes: ['n1'], ms: 600 }],
   ['all uplinks are cut', THREE, { kind: 'uplink-cut', nodes: THREE, ms: 2_600 }],
-] as const)(
-  'a stalled standby causes no breach when %s',
-  (_, nodes, second) => {
-    const breaching = OFFSETS_MS.filter((ms) => {
-      const one = { nodes, hasGateway: true, faults: [STALL, { ...second, at: FAULTS_BEGIN_MS + ms }] }
-      return judgeCase(one, new SmallLan(one, () => {}).play()) !== undefined
-    })
-    expect(breaching).toEqual([])
-  },
-  30_000,
-)
+] as const)('a stalled standby causes no breach when %s', (_, nodes, second) => {
+  const breaching = OFFSETS_MS.filter((ms) => {
+    const one = { nodes, hasGateway: true, faults: [STALL, { ...second, at: FAULTS_BEGIN_MS + ms }] }
+    return judgeCase(one, new SmallLan(one, () => {}).play()) !== undefined
+  })
+  expect(breaching).toEqual([])
+})
 
 test('an announcement that has waited in the queue counts as a move, and is reported as its limit', () => {
   const one = { nodes: TWO, hasGateway: true, faults: [STALL, { ...STALL, kind: 'deaf' } as const] }

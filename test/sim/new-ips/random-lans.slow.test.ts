@@ -80,7 +80,6 @@ async function play(seed: number): Promise<readonly string[]> {
 test.each(upTo(FIRST_SEED, FIRST_SEED + RUNS - 1))(
   'seed %i: no stranger is cut off, no announced IP is lost, and no Service stays dark',
   async (seed) => expect(await play(seed)).toEqual([]),
-  120_000,
 )
 
 test('a thousand Services without pods are probed within the limit of a switch port', async () => {
@@ -96,4 +95,4 @@ test('a thousand Services without pods are probed within the limit of a switch p
   await site.sim.after(70_000)
   expect(Math.max(...perSecond.values())).toBeLessThanOrEqual(15)
   expect([...perSecond.values()].reduce((sum, count) => sum + count)).toBeGreaterThan(800)
-}, 300_000)
+})

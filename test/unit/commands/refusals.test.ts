@@ -130,19 +130,15 @@ function isCleaner(added: readonly string[], gone: readonly string[]): boolean {
   return !added.includes('[exit 2]') && !told.includes('cluster') && lost.some((check) => !told.includes(check))
 }
 
-test.each(CASES.slice(0, process.env.CLARION_QUICK ? 2 : undefined))(
-  '%s, with %s',
-  async (line, _, objects) => {
-    terminal.write('pool.yaml', object('IPAddressPool', 'edge/lan', { spec: { addresses: ['192.0.2.128/32'] } }))
-    const { lines, requests } = await run(line, objects)
-    const faults: string[] = []
-    for (const request of requests)
-      for (const code of [403, 500]) {
-        const fault = judge(lines, (await run(line, objects, request, code)).lines)
-        if (fault !== undefined) faults.push(`${code} for ${request}: ${fault}`)
-      }
-    expect(requests.length).toBeGreaterThan(3)
-    expect(faults).toEqual([])
-  },
-  300_000,
-)
+test.each(CASES.slice(0, process.env.CLARION_QUICK ? 2 : undefined))('%s, with %s', async (line, _, objects) => {
+  terminal.write('pool.yaml', object('IPAddressPool', 'edge/lan', { spec: { addresses: ['192.0.2.128/32'] } }))
+  const { lines, requests } = await run(line, objects)
+  const faults: string[] = []
+  for (const request of requests)
+    for (const code of [403, 500]) {
+      const fault = judge(lines, (await run(line, objects, request, code)).lines)
+      if (fault !== undefined) faults.push(`${code} for ${request}: ${fault}`)
+    }
+  expect(requests.length).toBeGreaterThan(3)
+  expect(faults).toEqual([])
+})

@@ -15,7 +15,7 @@ onLinux('the packed files', () => {
       { path: '/usr/bin/start-node', bytes: compileStarter('cc') },
       ...librariesOf([process.execPath]),
     ].map(({ path, bytes }) => ({ kind: 'file', path: path.slice(1), mode: 0o755, bytes }))
-  }, 60_000)
+  })
 
   test('pass if they are complete', () => {
     expect(() => checkPacked(entries)).not.toThrow()

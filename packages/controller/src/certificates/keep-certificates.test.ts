@@ -133,7 +133,7 @@ test('the leader makes the certificates that all replicas show, and is ready whe
   await advance(DAY)
   expect([writes.length, other.whyNotReady()]).toEqual([before, ['WebhookNotTrusted']]) // a standby writes nothing
   other.stop()
-}, 30_000)
+})
 
 test('a certificate that was made under a clock that was ahead is replaced within a minute after the correction', async () => {
   const { wall, replica, advance, trusts } = stage()

@@ -118,4 +118,4 @@ test('a million malformed and foreign frames: each is counted, no memory is kept
   answers.length = 0
   socket.receive(request(ip('192.0.2.40')))
   expect(answers.map(read)).toEqual([answer(ip('192.0.2.40'), eth0.mac)])
-}, 20_000)
+})

@@ -71,4 +71,4 @@ test('a million malformed and foreign Ethernet frames: each is counted or passed
   const words = ['frame-on-other-link', 'frame-sent-by-us', 'frame-too-old', 'frame-truncated', 'frame-vlan-tagged', 'handed on']
   expect([...counts.keys()].toSorted()).toEqual(words)
   for (const word of words) expect([word, (counts.get(word) ?? 0) > 100]).toEqual([word, true])
-}, 20_000)
+})

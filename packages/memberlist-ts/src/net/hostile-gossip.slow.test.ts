@@ -126,5 +126,4 @@ test.each([
     expect(cluster.views).toEqual({ a: 'a' })
     await cluster.end()
   },
-  60_000,
 )

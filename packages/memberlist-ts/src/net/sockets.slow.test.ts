@@ -50,7 +50,7 @@ test('three join; one dies and is noticed; one leaves and is reported', async ()
   expect(await b.leave(1000)).toBe(true)
   expect(await goodbye).toMatchObject({ member: { name: 'b', state: 'left' } })
   expect(memberNames(a)).toBe('a')
-}, 30_000)
+})
 
 test('a wrong key is refused by name at the acceptor', async () => {
   const drops: string[] = []
@@ -74,7 +74,7 @@ test('host names are looked up; a join can be stopped', async () => {
   expect(await b.join([`localhost:${a.localPort}`])).toBeGreaterThan(0)
   await expect(b.join(['nobody.invalid'])).rejects.toThrow('no such host')
   await expect(b.join([addressOf(1, a)], AbortSignal.abort())).rejects.toThrow('aborted')
-}, 30_000)
+})
 
 test('a silent stream is closed after its time, without an answer', async () => {
   const drops = Promise.withResolvers<string>()

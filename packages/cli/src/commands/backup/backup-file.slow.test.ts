@@ -18,7 +18,7 @@ describe('the size of a backup', () => {
     const { objects, unread } = await readBackupObjects(file)
     rmSync(folder, { recursive: true })
     expect([objects.length, unread]).toEqual([2, []])
-  }, 120_000)
+  })
 
   test('is checked before it is printed', () => {
     expect(() => checkPrintedBackup(textOf([LAN, LAN]), 2)).not.toThrow()

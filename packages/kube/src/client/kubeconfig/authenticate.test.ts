@@ -188,7 +188,7 @@ describe('a login plugin', () => {
       screen += piece
     }
     expect(screen).toContain('{"authorization":"Bearer 1234"}')
-  }, 60_000)
+  })
 
   test('that is missing says how to install it', async () => {
     const missing = exec(', installHint: see example.com').replace('./login', 'clarion-no-such-login')
