@@ -7,6 +7,7 @@ import { after, before, describe, test } from 'node:test'
 import { setTimeout as pause } from 'node:timers/promises'
 import { type LanCluster, openLanCluster } from '@clarion/lab/cluster/lan-cluster'
 import { IPV6_MANIFESTS } from '@clarion/lab/cluster/manifests'
+import { HUNG_AFTER_MS } from '@clarion/lab/machine/hung'
 import { type Lifetime, openLifetime } from '@clarion/lab/machine/lifetime'
 import { run } from '@clarion/lab/machine/run'
 import { whyNoLan } from '@clarion/lab/network/lane'
@@ -40,7 +41,7 @@ async function isToldOf(lan: LanCluster['lan'], address: string, mac: string, wi
   assert.match(neighbour(lan, address), new RegExp(mac), `${address} within ${within} ms`)
 }
 
-describe('a single speaker announces again', { skip: whyNoLan() ?? false, timeout: 120_000 }, () => {
+describe('a single speaker announces again', { skip: whyNoLan() ?? false, timeout: HUNG_AFTER_MS }, () => {
   const lifetime = openLifetime()
   let cluster: LanCluster
   let [node]: readonly Host[] = []
@@ -91,7 +92,7 @@ describe('a single speaker announces again', { skip: whyNoLan() ?? false, timeou
   })
 })
 
-describe('of three speakers', { skip: whyNoLan() ?? false, timeout: 180_000 }, () => {
+describe('of three speakers', { skip: whyNoLan() ?? false, timeout: HUNG_AFTER_MS }, () => {
   const lifetime = openLifetime()
   let cluster: LanCluster
   const both = () => [cluster.address, SIX]

@@ -4,6 +4,7 @@ import { after, afterEach, before, describe, test } from 'node:test'
 import { epoch } from '@clarion/lab/instruments/epoch'
 import { type ArpWatch, compareAnswerTimes, watchArp } from '@clarion/lab/instruments/instruments'
 import { firstOfNewOwner, neverTwoAnswerersLongerThan, neverUnansweredLongerThan, owners } from '@clarion/lab/judges/history'
+import { HUNG_AFTER_MS } from '@clarion/lab/machine/hung'
 import { type Lifetime, openLifetime } from '@clarion/lab/machine/lifetime'
 import { judge } from '@clarion/lab/machine/processes'
 import { whyNoLan } from '@clarion/lab/network/lane'
@@ -16,7 +17,7 @@ const WITHIN = 5_000
 /** The kernel of a node answers for every address that it accepts, or stops. */
 const answerArp = (node: Host, yes: boolean) => setSysctl(node.ns, 'ipv4/conf/all/arp_ignore', yes ? 0 : 1)
 
-describe('the nodes that answer ARP', { skip: whyNoLan() ?? false, timeout: 120_000 }, () => {
+describe('the nodes that answer ARP', { skip: whyNoLan() ?? false, timeout: HUNG_AFTER_MS }, () => {
   let lifetime: Lifetime
   let lan: Lan
   let watch: ArpWatch

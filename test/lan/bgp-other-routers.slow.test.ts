@@ -7,6 +7,7 @@ import { test } from 'node:test'
 import { BgpCluster } from '@clarion/lab/bgp/bgp-cluster'
 import { bgpAdvertisement, bgpPeer, nodeObjects, WEB_ROUTE, WEB_ROUTE6 } from '@clarion/lab/bgp/objects'
 import { becomes, ROUTER } from '@clarion/lab/bgp/routed-lan'
+import { HUNG_AFTER_MS } from '@clarion/lab/machine/hung'
 import { openLifetime } from '@clarion/lab/machine/lifetime'
 import { start } from '@clarion/lab/machine/processes'
 import { ensure, GOBGP, OPENBGPD, type Requirement } from '@clarion/lab/machine/requirements'
@@ -69,7 +70,7 @@ const ROUTERS: Readonly<Record<string, OtherRouter>> = {
 
 for (const [name, router] of Object.entries(ROUTERS)) {
   const skip = whyNoLan() ?? (findPrivileges().kind === 'root' ? ensure([router.needs], console.error) : 'It needs root.')
-  test(`${name} takes both families, and follows a drain`, { skip: skip ?? false, timeout: 180_000 }, async (t) => {
+  test(`${name} takes both families, and follows a drain`, { skip: skip ?? false, timeout: HUNG_AFTER_MS }, async (t) => {
     const lifetime = openLifetime()
     t.after(() => lifetime.end())
     const cluster = new BgpCluster(2, lifetime, 'clarion-other')

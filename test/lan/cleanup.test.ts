@@ -3,6 +3,7 @@ import assert from 'node:assert/strict'
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
+import { HUNG_AFTER_MS } from '@clarion/lab/machine/hung'
 import { openLifetime } from '@clarion/lab/machine/lifetime'
 import { nodeProgram, start } from '@clarion/lab/machine/processes'
 import { run } from '@clarion/lab/machine/run'
@@ -31,7 +32,7 @@ async function held(prefix: string) {
   return { holder, backend: Number(fields.backend), lifetime }
 }
 
-describe('a LAN leaves nothing behind', { skip: whyNoLan() ?? false, timeout: 60_000 }, () => {
+describe('a LAN leaves nothing behind', { skip: whyNoLan() ?? false, timeout: HUNG_AFTER_MS }, () => {
   test('when it is destroyed', () => {
     const lifetime = openLifetime()
     const lan = buildLan({ prefix: ours('gone'), nodes: 2, lifetime })

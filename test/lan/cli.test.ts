@@ -7,6 +7,7 @@ import { electionOrder } from '@clarion/lab/cluster/election'
 import { clusterManifests, SPEAKER_LABELS, WEB } from '@clarion/lab/cluster/manifests'
 import { openPrograms, type Programs } from '@clarion/lab/cluster/programs'
 import { eventually } from '@clarion/lab/machine/eventually'
+import { HUNG_AFTER_MS } from '@clarion/lab/machine/hung'
 import { type Lifetime, openLifetime } from '@clarion/lab/machine/lifetime'
 import { judge, nodeProgram, type Program } from '@clarion/lab/machine/processes'
 import { run } from '@clarion/lab/machine/run'
@@ -18,7 +19,7 @@ const CLARION = join(import.meta.dirname, '..', '..', 'dist', 'clarion.mjs')
 const READY_MS = 15_000
 const ADDRESS = '192.0.2.128'
 
-describe('clarion, on a folder with a controller and two speakers', { skip: whyNoLan() ?? false, timeout: 120_000 }, () => {
+describe('clarion, on a folder with a controller and two speakers', { skip: whyNoLan() ?? false, timeout: HUNG_AFTER_MS }, () => {
   let lifetime: Lifetime
   let lan: Lan
   let programs: Programs

@@ -7,6 +7,7 @@ import { NAMESPACE } from '@clarion/lab/cluster/manifests'
 import { type StallWatch, watchStalls } from '@clarion/lab/instruments/stalls'
 import { measureWithoutStalls } from '@clarion/lab/judges/discount-stalls'
 import { eventually } from '@clarion/lab/machine/eventually'
+import { HUNG_AFTER_MS } from '@clarion/lab/machine/hung'
 import { openLifetime } from '@clarion/lab/machine/lifetime'
 import { judge, start } from '@clarion/lab/machine/processes'
 import { run } from '@clarion/lab/machine/run'
@@ -48,7 +49,7 @@ addressType: ${family}
 endpoints: [{addresses: ['${family === 'IPv4' ? '192.0.2.11' : '2001:db8:1::11'}'], nodeName: n1, conditions: {ready: true}}]
 `
 
-describe('a Service gets an address', { skip: whyNoLan() ?? false, timeout: 240_000 }, () => {
+describe('a Service gets an address', { skip: whyNoLan() ?? false, timeout: HUNG_AFTER_MS }, () => {
   const lifetime = openLifetime()
   let cluster: LanCluster
   let stalls: StallWatch

@@ -8,6 +8,7 @@ import { epoch } from '@clarion/lab/instruments/epoch'
 import { type ArpWatch, watchArp } from '@clarion/lab/instruments/instruments'
 import { type StallWatch, watchStalls } from '@clarion/lab/instruments/stalls'
 import { findUnsteadyAnswers } from '@clarion/lab/judges/steady-answers'
+import { HUNG_AFTER_MS } from '@clarion/lab/machine/hung'
 import { type Lifetime, openLifetime } from '@clarion/lab/machine/lifetime'
 import { freeze, type Program, start } from '@clarion/lab/machine/processes'
 import { run } from '@clarion/lab/machine/run'
@@ -23,7 +24,7 @@ const DEAD_MS = 9_000
 /** The limit for gaps and overlaps: the meter sends requests every 20 ms. */
 const MOMENT_MS = 500
 
-describe('daily life', { skip: whyNoLan() ?? false, timeout: 300_000 }, () => {
+describe('daily life', { skip: whyNoLan() ?? false, timeout: HUNG_AFTER_MS }, () => {
   let lifetime: Lifetime
   let lan: Lan
   let faults: Faults

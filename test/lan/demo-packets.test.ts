@@ -6,6 +6,7 @@ import { join } from 'node:path'
 import { describe, type TestContext, test } from 'node:test'
 import { whyNoRouter } from '@clarion/lab/bgp/routers'
 import { awaitPageAddress } from '@clarion/lab/machine/browser'
+import { HUNG_AFTER_MS } from '@clarion/lab/machine/hung'
 import { openLifetime } from '@clarion/lab/machine/lifetime'
 import { nodeProgram, start } from '@clarion/lab/machine/processes'
 import { buildCountedHost } from '@clarion/lab/network/counted-host'
@@ -49,7 +50,7 @@ function openMachine(t: TestContext) {
   }
 }
 
-describe('the machine’s network', { skip: whyNoLan() ?? false, timeout: 600_000 }, () => {
+describe('the machine’s network', { skip: whyNoLan() ?? false, timeout: HUNG_AFTER_MS }, () => {
   test('counts a program that dials the LAN of the demo', async (t) => {
     const machine = openMachine(t)
     const hosts = ['192.0.2.11', '2001:db8:1::11']

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
 import { DUAL_STACK, prepareCluster, waitForMembers, writeServices } from '@clarion/lab/cluster/announce-services'
 import { eventually } from '@clarion/lab/machine/eventually'
+import { HUNG_AFTER_MS } from '@clarion/lab/machine/hung'
 import { openLifetime } from '@clarion/lab/machine/lifetime'
 import { type Program, start } from '@clarion/lab/machine/processes'
 import { ipBatch, run } from '@clarion/lab/machine/run'
@@ -62,7 +63,7 @@ function countPriorities(node: Host): void {
   nft(node, `table netdev sent { chain out { type filter hook egress device eth0 priority 0; ${rules.join('; ')}; }; }`)
 }
 
-describe('the frames on a plain LAN', { skip: whyNoLan() ?? false, timeout: 300_000 }, () => {
+describe('the frames on a plain LAN', { skip: whyNoLan() ?? false, timeout: HUNG_AFTER_MS }, () => {
   const lifetime = openLifetime()
   const rows = readRows().filter(({ purpose }) => !ELSEWHERE.includes(purpose))
   let lan: Lan

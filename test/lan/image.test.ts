@@ -13,6 +13,7 @@ import { type UnpackedImage, unpackImage } from '@clarion/lab/containers/unpack-
 import { epoch } from '@clarion/lab/instruments/epoch'
 import { type ArpWatch, watchArp } from '@clarion/lab/instruments/instruments'
 import { historyOf, neverTwoAnswerersLongerThan } from '@clarion/lab/judges/history'
+import { HUNG_AFTER_MS } from '@clarion/lab/machine/hung'
 import { type Lifetime, openLifetime } from '@clarion/lab/machine/lifetime'
 import { judge } from '@clarion/lab/machine/processes'
 import { whyNoLan } from '@clarion/lab/network/lane'
@@ -76,7 +77,7 @@ const snapshot = (folder: string): readonly string[] =>
     .map((path) => [path, statSync(path).mode, statSync(path).size, statSync(path).mtimeMs].join(' '))
     .sort()
 
-describe('the image', { skip: whyNoLan() ?? whyNoContainers() ?? false, timeout: 240_000 }, () => {
+describe('the image', { skip: whyNoLan() ?? whyNoContainers() ?? false, timeout: HUNG_AFTER_MS }, () => {
   let lifetime: Lifetime
   let home: string
   let first: Image

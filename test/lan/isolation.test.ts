@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
+import { HUNG_AFTER_MS } from '@clarion/lab/machine/hung'
 import { openLifetime } from '@clarion/lab/machine/lifetime'
 import { judge } from '@clarion/lab/machine/processes'
 import { ipBatch } from '@clarion/lab/machine/run'
@@ -17,7 +18,7 @@ const START_API_SERVER = [
 ]
 const PASSED_THE_GUARD = /KUBEBUILDER_ASSETS=\/nonexistent lacks/
 
-describe('the network of an API server', { skip: whyNoLan() ?? false, timeout: 60_000 }, () => {
+describe('the network of an API server', { skip: whyNoLan() ?? false, timeout: HUNG_AFTER_MS }, () => {
   const lifetime = openLifetime()
   let machine: Host
   before(() => {

@@ -9,6 +9,7 @@ import { openPrograms } from '@clarion/lab/cluster/programs'
 import { epoch } from '@clarion/lab/instruments/epoch'
 import { watchArp } from '@clarion/lab/instruments/instruments'
 import { eventually } from '@clarion/lab/machine/eventually'
+import { HUNG_AFTER_MS } from '@clarion/lab/machine/hung'
 import { openLifetime } from '@clarion/lab/machine/lifetime'
 import { whyNoLan } from '@clarion/lab/network/lane'
 import { buildLan } from '@clarion/lab/network/topology'
@@ -25,7 +26,7 @@ contexts: [{name: away, context: {cluster: away, user: speaker}}]
 current-context: away
 `
 
-test('a speaker restarts while the API server is away', { skip: whyNoLan() ?? false, timeout: 90_000 }, async () => {
+test('a speaker restarts while the API server is away', { skip: whyNoLan() ?? false, timeout: HUNG_AFTER_MS }, async () => {
   const lifetime = openLifetime()
   const folder = mkdtempSync(join(tmpdir(), 'clarion-kept-'))
   lifetime.onEnd(() => rmSync(folder, { recursive: true, force: true }))

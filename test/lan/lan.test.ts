@@ -4,6 +4,7 @@ import { after, afterEach, before, describe, test } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { epoch } from '@clarion/lab/instruments/epoch'
 import { serve, startMeter } from '@clarion/lab/instruments/instruments'
+import { HUNG_AFTER_MS } from '@clarion/lab/machine/hung'
 import { type Lifetime, openLifetime } from '@clarion/lab/machine/lifetime'
 import { freeze, judge, type Program } from '@clarion/lab/machine/processes'
 import { run } from '@clarion/lab/machine/run'
@@ -36,7 +37,7 @@ function counter(host: Host, protocol: 'Icmp' | 'Udp', name: string): number {
   return Number(values.split(' ')[names.split(' ').indexOf(name)])
 }
 
-describe('a LAN of namespaces', { skip: whyNoLan() ?? false, timeout: 120_000 }, () => {
+describe('a LAN of namespaces', { skip: whyNoLan() ?? false, timeout: HUNG_AFTER_MS }, () => {
   let lifetime: Lifetime
   let lan: Lan
   let faults: Faults

@@ -4,6 +4,7 @@ import { after, before, describe, test } from 'node:test'
 import { type LanCluster, openLanCluster } from '@clarion/lab/cluster/lan-cluster'
 import { IPV6_MANIFESTS, UDP_PORT } from '@clarion/lab/cluster/manifests'
 import { startMeter } from '@clarion/lab/instruments/instruments'
+import { HUNG_AFTER_MS } from '@clarion/lab/machine/hung'
 import { openLifetime } from '@clarion/lab/machine/lifetime'
 import { judge } from '@clarion/lab/machine/processes'
 import { run } from '@clarion/lab/machine/run'
@@ -14,7 +15,7 @@ const VIP = '2001:db8:1:0:8000::'
 const READY_MS = 20_000
 const TAKEOVER_MS = 4 * 450 // four times the goal of the failover bench
 
-describe('an IPv6 address', { skip: whyNoLan() ?? false, timeout: 180_000 }, () => {
+describe('an IPv6 address', { skip: whyNoLan() ?? false, timeout: HUNG_AFTER_MS }, () => {
   const lifetime = openLifetime()
   let cluster: LanCluster
 

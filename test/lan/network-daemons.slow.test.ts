@@ -6,6 +6,7 @@ import { metallbObject } from '@clarion/lab/bgp/objects'
 import { listIpv4Services, prepareCluster, waitForMembers, writeServices } from '@clarion/lab/cluster/announce-services'
 import type { Programs } from '@clarion/lab/cluster/programs'
 import { eventually } from '@clarion/lab/machine/eventually'
+import { HUNG_AFTER_MS } from '@clarion/lab/machine/hung'
 import { type Lifetime, openLifetime } from '@clarion/lab/machine/lifetime'
 import { freeze, judge, type Program, start } from '@clarion/lab/machine/processes'
 import { ipBatch } from '@clarion/lab/machine/run'
@@ -25,7 +26,7 @@ const CALM_MS = 4_000
 
 const skip = whyNoLan() ?? whyNoDaemons() ?? false
 
-describe('beside NetworkManager and dhcpcd', { skip, timeout: 600_000 }, () => {
+describe('beside NetworkManager and dhcpcd', { skip, timeout: HUNG_AFTER_MS }, () => {
   const lifetime = openLifetime()
   let lan: Lan
   let router: LanRouter
@@ -160,7 +161,7 @@ async function startWithoutAddresses(lan: Lan, lifetime: Lifetime): Promise<void
     await answers.waitFor(({ text }) => text.includes(`> ${mac}`), { what: `an answer to ${name}`, within: 30_000 })
 }
 
-describe('the gateway of nodes without an address', { skip, timeout: 300_000 }, () => {
+describe('the gateway of nodes without an address', { skip, timeout: HUNG_AFTER_MS }, () => {
   test('keeps its own with dhcpcd when the speakers start, and when it restarts during a failover', async (t) => {
     const lifetime = openLifetime()
     t.after(() => lifetime.end())

@@ -5,6 +5,7 @@ import { describe, type TestContext, test } from 'node:test'
 import { clusterManifests } from '@clarion/lab/cluster/manifests'
 import { DIST, openPrograms } from '@clarion/lab/cluster/programs'
 import { eventually } from '@clarion/lab/machine/eventually'
+import { HUNG_AFTER_MS } from '@clarion/lab/machine/hung'
 import { openLifetime } from '@clarion/lab/machine/lifetime'
 import { judge, type Program } from '@clarion/lab/machine/processes'
 import { ipBatch, run } from '@clarion/lab/machine/run'
@@ -53,7 +54,7 @@ function addCard({ switchNs }: Lan, { name, ns, mac, ip, ip6 }: Host): void {
   ipBatch(ns, [`link set eth0 address ${mac} up`, `address add ${ip}/24 dev eth0`, `address add ${ip6}/64 dev eth0 nodad`])
 }
 
-describe('speakers on unusual networks', { skip: whyNoLan() ?? false, timeout: 240_000 }, () => {
+describe('speakers on unusual networks', { skip: whyNoLan() ?? false, timeout: HUNG_AFTER_MS }, () => {
   test('the card with the node’s address answers, not an older spare one on which rp_filter drops the clients', async (t) => {
     const { lan } = await openCluster(t, 1, (lan) => {
       const node = lan.node('n1')

@@ -8,6 +8,7 @@ import { join } from 'node:path'
 import { after, describe, test } from 'node:test'
 import { clusterManifests } from '@clarion/lab/cluster/manifests'
 import { DIST } from '@clarion/lab/cluster/programs'
+import { HUNG_AFTER_MS } from '@clarion/lab/machine/hung'
 
 const home = mkdtempSync(join(tmpdir(), 'clarion-systems-'))
 after(() => rmSync(home, { recursive: true }))
@@ -36,7 +37,7 @@ for (const [platform, opener] of Object.entries({ darwin: 'open', win32: 'rundll
       assert.equal(run('speaker', '--node-name', 'n1'), 'clarion: The speaker needs Linux.\nexit 2')
     })
 
-    test(`opens the page with ${opener}, by a file that other users cannot read`, { timeout: 60_000 }, async (t) => {
+    test(`opens the page with ${opener}, by a file that other users cannot read`, { timeout: HUNG_AFTER_MS }, async (t) => {
       const pipe = join(home, `${opener}.pipe`)
       spawnSync('mkfifo', [pipe])
       writeFileSync(join(home, opener), '#!/bin/sh\necho "$@" > "$0.pipe"\n', { mode: 0o755 })

@@ -9,6 +9,7 @@ import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
 import { NAMESPACE } from '@clarion/lab/cluster/manifests'
 import { answersPing, countCrossings, loadRules, reachesKernel, runNft } from '@clarion/lab/judges/strays'
+import { HUNG_AFTER_MS } from '@clarion/lab/machine/hung'
 import { openLifetime } from '@clarion/lab/machine/lifetime'
 import { ipBatch } from '@clarion/lab/machine/run'
 import { whyNoLan } from '@clarion/lab/network/lane'
@@ -20,7 +21,7 @@ const ADDRESSES = ['203.0.113.17', '2001:db8:5::17']
 /** The addresses of n1 and n2, which no Node object names. */
 const OF_NODES = ['192.0.2.11-192.0.2.12', '2001:db8:1::11-2001:db8:1::12']
 
-describe('the rules for the pools', { skip: whyNoLan() ?? false, timeout: 120_000 }, () => {
+describe('the rules for the pools', { skip: whyNoLan() ?? false, timeout: HUNG_AFTER_MS }, () => {
   const lifetime = openLifetime()
   let n1: Host, n2: Host, client: Host, router: Host, pod: Host
   let folder: string

@@ -13,6 +13,7 @@ import { type ArpWatch, getHttp, serve, startMeter, watchArp } from '@clarion/la
 import { type StallWatch, watchStalls } from '@clarion/lab/instruments/stalls'
 import { neverTwoAnswerersLongerThan } from '@clarion/lab/judges/history'
 import { findUnsteadyAnswers } from '@clarion/lab/judges/steady-answers'
+import { HUNG_AFTER_MS } from '@clarion/lab/machine/hung'
 import { type Lifetime, openLifetime } from '@clarion/lab/machine/lifetime'
 import { judge, type Program } from '@clarion/lab/machine/processes'
 import { type Faults, faultsOf } from '@clarion/lab/network/faults'
@@ -38,7 +39,7 @@ const address = (text: string): Ip => {
   return ip
 }
 
-describe('three speakers and a controller', { skip: whyNoLan() ?? false, timeout: 240_000 }, () => {
+describe('three speakers and a controller', { skip: whyNoLan() ?? false, timeout: HUNG_AFTER_MS }, () => {
   let lifetime: Lifetime
   let lan: Lan
   let faults: Faults

@@ -12,6 +12,7 @@ import { clusterManifests, IPV6_MANIFESTS, VOICE, WEB } from '@clarion/lab/clust
 import { openPrograms, type Programs } from '@clarion/lab/cluster/programs'
 import { getHttp } from '@clarion/lab/instruments/instruments'
 import { eventually } from '@clarion/lab/machine/eventually'
+import { HUNG_AFTER_MS } from '@clarion/lab/machine/hung'
 import { type Lifetime, openLifetime } from '@clarion/lab/machine/lifetime'
 import { judge, nodeProgram, type Program, refusal, start } from '@clarion/lab/machine/processes'
 import { whyNoLan } from '@clarion/lab/network/lane'
@@ -26,7 +27,7 @@ const MAX_GROWN_MB = 60
 const POOL = ['192.0.2.128/25']
 const rank = rankBy((text) => createHash('sha256').update(text).digest('hex'))
 
-describe('refusals of the programs', { skip: whyNoLan() ?? false, timeout: 240_000 }, () => {
+describe('refusals of the programs', { skip: whyNoLan() ?? false, timeout: HUNG_AFTER_MS }, () => {
   let lifetime: Lifetime
   let lan: Lan
   let programs: Programs

@@ -16,6 +16,7 @@ import { earlierRelease, whyNoRelease } from '@clarion/lab/cluster/release'
 import { getHttp } from '@clarion/lab/instruments/instruments'
 import { type Flow, measureFlows, powerOff } from '@clarion/lab/judges/routed-takeover'
 import { eventually } from '@clarion/lab/machine/eventually'
+import { HUNG_AFTER_MS } from '@clarion/lab/machine/hung'
 import { openLifetime } from '@clarion/lab/machine/lifetime'
 import type { Program } from '@clarion/lab/machine/processes'
 import { ipBatch, run } from '@clarion/lab/machine/run'
@@ -52,7 +53,7 @@ function assertOutages(t: TestContext, outages: readonly number[], mostMs: numbe
 
 describe('on EVPN, speakers that have found no cache', {
   skip: whyNoLan() ?? whyNoRouter('frr') ?? false,
-  timeout: 600_000,
+  timeout: HUNG_AFTER_MS,
 }, () => {
   const terms = { settleMs: AFTERMATH_MS, patienceMs: 20_000 }
 
@@ -87,7 +88,7 @@ describe('on EVPN, speakers that have found no cache', {
   })
 })
 
-describe('requests to routers', { skip: whyNoLan() ?? false, timeout: 600_000 }, () => {
+describe('requests to routers', { skip: whyNoLan() ?? false, timeout: HUNG_AFTER_MS }, () => {
   test('on EVPN, a new IPv6 address is reached, and clients behind all leaves follow a failover', {
     skip: whyNoRouter('frr') ?? false,
   }, async (t) => {

@@ -5,6 +5,7 @@ import { announceServices, DUAL_STACK, listIpv4Services } from '@clarion/lab/clu
 import { getHttp } from '@clarion/lab/instruments/instruments'
 import { measureFlows, measureTable } from '@clarion/lab/judges/routed-takeover'
 import { eventually } from '@clarion/lab/machine/eventually'
+import { HUNG_AFTER_MS } from '@clarion/lab/machine/hung'
 import { openLifetime } from '@clarion/lab/machine/lifetime'
 import { faultsOf } from '@clarion/lab/network/faults'
 import { whyNoLan } from '@clarion/lab/network/lane'
@@ -18,7 +19,7 @@ function openRouted(t: TestContext, nodes: number) {
   return { lifetime, lan, router: addRouter(lan, lifetime) }
 }
 
-describe('behind a router', { skip: whyNoLan() ?? false, timeout: 240_000 }, () => {
+describe('behind a router', { skip: whyNoLan() ?? false, timeout: HUNG_AFTER_MS }, () => {
   test('that drops announcements, clients of both families follow a failover', async (t) => {
     const { lifetime, lan, router } = openRouted(t, 2)
     router.dropAnnouncements()

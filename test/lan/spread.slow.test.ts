@@ -5,6 +5,7 @@ import { describe, test } from 'node:test'
 import { electionOrder } from '@clarion/lab/cluster/election'
 import { openLanCluster } from '@clarion/lab/cluster/lan-cluster'
 import { eventually } from '@clarion/lab/machine/eventually'
+import { HUNG_AFTER_MS } from '@clarion/lab/machine/hung'
 import { openLifetime } from '@clarion/lab/machine/lifetime'
 import { judge, type Program } from '@clarion/lab/machine/processes'
 import { run } from '@clarion/lab/machine/run'
@@ -31,7 +32,7 @@ function readRecipe(): string {
   return `--failover-return-after=${value ?? assert.fail('the recipe sets no variable')}`
 }
 
-describe('the recipe spreads the IPs, and they stay spread', { skip: whyNoLan() ?? false, timeout: 600_000 }, () => {
+describe('the recipe spreads the IPs, and they stay spread', { skip: whyNoLan() ?? false, timeout: HUNG_AFTER_MS }, () => {
   for (const nodes of [2, 3]) {
     test(`on ${nodes} nodes`, async (t) => {
       const lifetime = openLifetime()

@@ -5,6 +5,7 @@ import { openLanCluster } from '@clarion/lab/cluster/lan-cluster'
 import { WEB } from '@clarion/lab/cluster/manifests'
 import { getHttp } from '@clarion/lab/instruments/instruments'
 import { eventually } from '@clarion/lab/machine/eventually'
+import { HUNG_AFTER_MS } from '@clarion/lab/machine/hung'
 import { openLifetime } from '@clarion/lab/machine/lifetime'
 import { judge } from '@clarion/lab/machine/processes'
 import { ipBatch, run } from '@clarion/lab/machine/run'
@@ -50,7 +51,7 @@ async function beginStandIn(t: TestContext, prepare = (_absent: Host) => {}) {
   return { cluster, absent, standIn, awaitLine, findReached }
 }
 
-describe('while the pod of a speaker is replaced', { skip: whyNoLan() ?? false, timeout: 240_000 }, () => {
+describe('while the pod of a speaker is replaced', { skip: whyNoLan() ?? false, timeout: HUNG_AFTER_MS }, () => {
   test('a client learns the MAC of its node, and the new speaker takes the address back', async (t) => {
     const { cluster, absent, awaitLine, findReached } = await beginStandIn(t)
     assert.equal(findReached(), 'n1')

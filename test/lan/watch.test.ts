@@ -7,6 +7,7 @@ import { type LanCluster, openLanCluster } from '@clarion/lab/cluster/lan-cluste
 import { UDP_PORT, WEB } from '@clarion/lab/cluster/manifests'
 import { DIST } from '@clarion/lab/cluster/programs'
 import { relayHealthPort, startMeter } from '@clarion/lab/instruments/instruments'
+import { HUNG_AFTER_MS } from '@clarion/lab/machine/hung'
 import { openLifetime } from '@clarion/lab/machine/lifetime'
 import { freeze, nodeProgram, type Program, start } from '@clarion/lab/machine/processes'
 import { whyNoLan } from '@clarion/lab/network/lane'
@@ -17,7 +18,7 @@ const WITHIN_MS = 30_000
 const awaitText = ({ log }: Program, pattern: string, since = 0) =>
   log.waitFor(({ text }) => new RegExp(pattern).test(text), { what: pattern, within: WITHIN_MS, since })
 
-describe('clarion owners --watch', { skip: whyNoLan() ?? false, timeout: 180_000 }, () => {
+describe('clarion owners --watch', { skip: whyNoLan() ?? false, timeout: HUNG_AFTER_MS }, () => {
   const lifetime = openLifetime()
   let cluster: LanCluster
   let owner: Host

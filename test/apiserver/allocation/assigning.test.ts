@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
 import { NAMESPACE } from '@clarion/lab/cluster/manifests'
+import { HUNG_AFTER_MS } from '@clarion/lab/machine/hung'
 import { at, isPlainObject, textAt } from '../../../packages/kinds/src/plain.ts'
 import { CLAIMS_AT, MERGE, refusedRequests } from '../support/lane.ts'
 import type { RunningProgram } from '../support/programs.ts'
@@ -12,7 +13,7 @@ import { poolOf, statusAddresses, unfinished } from './assignments.ts'
 const READY_MS = 30_000
 const SMALL = { annotations: { 'metallb.io/address-pool': 'small' } }
 
-describe('the controller on an API server', { timeout: 180_000 }, () => {
+describe('the controller on an API server', { timeout: HUNG_AFTER_MS }, () => {
   let stage: Stage
   let controller: RunningProgram
 

@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
+import { HUNG_AFTER_MS } from '@clarion/lab/machine/hung'
 import { at, textAt } from '../../../packages/kinds/src/plain.ts'
 import { MERGE } from '../support/lane.ts'
 import type { RunningProgram } from '../support/programs.ts'
@@ -9,7 +10,7 @@ import { openStage, POOLS_AT, type Stage } from '../support/stage.ts'
 
 const READY_MS = 30_000
 
-describe('resting addresses on an API server', { timeout: 180_000 }, () => {
+describe('resting addresses on an API server', { timeout: HUNG_AFTER_MS }, () => {
   let stage: Stage
   let controller: RunningProgram
 

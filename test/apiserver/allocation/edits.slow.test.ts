@@ -7,6 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { isDeepStrictEqual } from 'node:util'
 import { type Kind, type PlainObject, pathOf, textAt } from '@clarion/kinds'
 import { NAMESPACE } from '@clarion/lab/cluster/manifests'
+import { HUNG_AFTER_MS } from '@clarion/lab/machine/hung'
 import { ipsIn } from '../../edits/judge.ts'
 import { type Played, playEdits } from '../../edits/play.ts'
 import { endpointsOf, fileOf, manifestsOf, NODES, type Site, TEAMS, type Write } from '../../edits/site.ts'
@@ -40,7 +41,7 @@ const preloadFor = ({ services }: Site): readonly string[] =>
 
 const chosen = await chooseEdits()
 
-describe('random edits at an API server', { timeout: 900_000 }, () => {
+describe('random edits at an API server', { timeout: HUNG_AFTER_MS }, () => {
   let stage: Stage
   let controller: RunningProgram | undefined
 

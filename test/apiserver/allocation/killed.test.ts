@@ -6,6 +6,7 @@
 
 import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
+import { HUNG_AFTER_MS } from '@clarion/lab/machine/hung'
 import { dice } from '@clarion/lab/sim/dice'
 import type { PlainObject } from '../../../packages/kinds/src/plain.ts'
 import { at } from '../../../packages/kinds/src/plain.ts'
@@ -26,7 +27,7 @@ const points = (): readonly number[] => {
   return Array.from({ length: KILLS }, (_, i) => Math.floor((SERVICES * 0.9 * (i + chance())) / KILLS) + 1)
 }
 
-describe('a killed controller', { timeout: 300_000 }, () => {
+describe('a killed controller', { timeout: HUNG_AFTER_MS }, () => {
   let stage: Stage
   let heirs = 0
   before(async () => {

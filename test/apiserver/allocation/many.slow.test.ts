@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { after, before, describe, test } from 'node:test'
+import { HUNG_AFTER_MS } from '@clarion/lab/machine/hung'
 import { at, textAt } from '../../../packages/kinds/src/plain.ts'
 import type { RunningProgram } from '../support/programs.ts'
 import { ALL_SERVICES, numberedNames, openStage, POOLS_AT, type Stage } from '../support/stage.ts'
@@ -12,7 +13,7 @@ const READY_MS = 30_000
 const MANY = 200
 const MORE = 300
 
-describe('many Services', { timeout: 240_000 }, () => {
+describe('many Services', { timeout: HUNG_AFTER_MS }, () => {
   let stage: Stage
   let controller: RunningProgram
 

@@ -7,6 +7,7 @@ import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { NAMESPACE } from '@clarion/lab/cluster/manifests'
+import { HUNG_AFTER_MS } from '@clarion/lab/machine/hung'
 import { parse } from 'yaml'
 import { crdFiles } from '../../../packages/kinds/src/crd/crd-object.ts'
 import { MERGE, objectOf } from '../support/lane.ts'
@@ -22,7 +23,7 @@ const POOL = ['192.0.2.0/24']
 const CRDS = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions'
 const NAME = 'ipaddresspools.metallb.io'
 
-describe('the pool CRD deleted under assigned Services', { timeout: 180_000 }, () => {
+describe('the pool CRD deleted under assigned Services', { timeout: HUNG_AFTER_MS }, () => {
   let stage: Stage
   let controller: RunningProgram
   let written: number

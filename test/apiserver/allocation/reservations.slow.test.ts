@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
 import { isDeepStrictEqual } from 'node:util'
+import { HUNG_AFTER_MS } from '@clarion/lab/machine/hung'
 import { at, isPlainObject, type PlainObject, textAt } from '../../../packages/kinds/src/plain.ts'
 import { eventually, MERGE, SERVICES_AT, serviceObject } from '../support/lane.ts'
 import type { RunningProgram } from '../support/programs.ts'
@@ -15,7 +16,7 @@ const QUOTAS_AT = `${CLARION_AT}/addressquotas`
 const OTHERS_AT = SERVICES_AT.replace('/default/', '/other/')
 const RESERVATION = 'clarion.dev/reservation'
 
-describe('reservations and quotas on an API server', { timeout: 180_000 }, () => {
+describe('reservations and quotas on an API server', { timeout: HUNG_AFTER_MS }, () => {
   let stage: Stage
   let controller: RunningProgram
 

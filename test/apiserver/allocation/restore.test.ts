@@ -3,6 +3,7 @@ import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { isDeepStrictEqual } from 'node:util'
+import { HUNG_AFTER_MS } from '@clarion/lab/machine/hung'
 import { BACKUP } from '../../../packages/kinds/src/clarion/backup.ts'
 import { at, textAt } from '../../../packages/kinds/src/plain.ts'
 import { CLAIMS_AT, eventually, MERGE, SERVICES_AT } from '../support/lane.ts'
@@ -30,7 +31,7 @@ const ORDERS: readonly (readonly BackedUpKind[])[] = [
 const BETWEEN_OBJECTS_MS = 30
 const SHARED = { 'metallb.io/allow-shared-ip': 'key' }
 
-describe('a restored backup', { timeout: 180_000 }, () => {
+describe('a restored backup', { timeout: HUNG_AFTER_MS }, () => {
   let stage: Stage
   let controller: RunningProgram
   let backup: Backup

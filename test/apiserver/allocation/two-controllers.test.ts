@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { HUNG_AFTER_MS } from '@clarion/lab/machine/hung'
 import { freeze } from '@clarion/lab/machine/processes'
 import { CLAIMS_AT, inside } from '../support/lane.ts'
 import type { RunningProgram } from '../support/programs.ts'
@@ -16,7 +17,7 @@ const TAKEOVER_MS = 10_000
 const STOPPED_MS = process.env.CLARION_LONG === undefined ? 1_000 : 60_000
 const asks = (address: string) => ({ 'metallb.io/loadBalancerIPs': address })
 
-describe('two controllers', { timeout: 180_000 }, () => {
+describe('two controllers', { timeout: HUNG_AFTER_MS }, () => {
   let stage: Stage
   /** Behind the proxy, which records its requests. */
   let one: RunningProgram

@@ -4,6 +4,7 @@ import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { CONTROLLER_KINDS } from '@clarion/kinds'
+import { HUNG_AFTER_MS } from '@clarion/lab/machine/hung'
 import { at, isPlainObject, type PlainObject, textAt } from '../../../packages/kinds/src/plain.ts'
 import { statusAddresses } from '../allocation/assignments.ts'
 import { MERGE, METALLB_AT, type Opened, refusedRequests, SERVICES_AT } from '../support/lane.ts'
@@ -32,7 +33,7 @@ function conditionsOf(service: PlainObject | undefined): readonly PlainObject[] 
 
 const said = (service: PlainObject | undefined, type = OURS) => conditionsOf(service).find((one) => one.type === type)
 
-describe('the condition Announced', { timeout: 240_000 }, () => {
+describe('the condition Announced', { timeout: HUNG_AFTER_MS }, () => {
   let stage: Stage
   let controller: RunningProgram
   const speakers = new Map<string, Opened>()

@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
 import { NAMESPACE } from '@clarion/lab/cluster/manifests'
 import { DIST } from '@clarion/lab/cluster/programs'
+import { HUNG_AFTER_MS } from '@clarion/lab/machine/hung'
 import { nodeProgram, type Program, start } from '@clarion/lab/machine/processes'
 import { clarion } from '../support/clarion.ts'
 import { eventually, MERGE } from '../support/lane.ts'
@@ -14,7 +15,7 @@ const PEERS_AT = `/apis/metallb.io/v1beta2/namespaces/${NAMESPACE}/bgppeers`
 const ROLE_AT = `/apis/rbac.authorization.k8s.io/v1/namespaces/${NAMESPACE}/roles/clarion-bgp-passwords`
 const CALICO = 'crd.projectcalico.org'
 
-describe('troubles of BGP in a cluster', { timeout: 300_000 }, () => {
+describe('troubles of BGP in a cluster', { timeout: HUNG_AFTER_MS }, () => {
   let stage: Stage
   let speaker: Program
 

@@ -4,6 +4,7 @@ import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
 import { CONTROLLER_KINDS, SPEAKER_KINDS } from '@clarion/kinds'
 import { NAMESPACE } from '@clarion/lab/cluster/manifests'
+import { HUNG_AFTER_MS } from '@clarion/lab/machine/hung'
 import { at, isPlainObject, type PlainObject, textAt } from '../../../packages/kinds/src/plain.ts'
 import { eventually, MERGE, METALLB_AT, refusedRequests } from '../support/lane.ts'
 import type { RunningProgram } from '../support/programs.ts'
@@ -19,7 +20,7 @@ const WRITTEN = [
   [`${METALLB_AT}/bgpadvertisements`, 'BGPAdvertisement', 'all', { communities: ['blue'], peers: ['router'], localPref: 7 }],
 ] as const
 
-describe('objects of BGP', { timeout: 240_000 }, () => {
+describe('objects of BGP', { timeout: HUNG_AFTER_MS }, () => {
   let stage: Stage
   let controller: RunningProgram
 

@@ -11,6 +11,7 @@ import { epoch } from '@clarion/lab/instruments/epoch'
 import { type ArpWatch, watchArp } from '@clarion/lab/instruments/instruments'
 import { type StallWatch, watchStalls } from '@clarion/lab/instruments/stalls'
 import { findUnsteadyAnswers } from '@clarion/lab/judges/steady-answers'
+import { HUNG_AFTER_MS } from '@clarion/lab/machine/hung'
 import type { Program } from '@clarion/lab/machine/processes'
 import { whyNoLan } from '@clarion/lab/network/lane'
 import { buildLan, type Host, type Lan } from '@clarion/lab/network/topology'
@@ -33,7 +34,7 @@ const ADVERTISEMENTS = 'l2advertisements.metallb.io'
 const POOLS = 'ipaddresspools.metallb.io'
 const KEPT_AT = `/api/v1/namespaces/${NAMESPACE}/configmaps/clarion-kept-configuration`
 
-describe('speakers without their configuration', { skip: whyNoLan() ?? false, timeout: 300_000 }, () => {
+describe('speakers without their configuration', { skip: whyNoLan() ?? false, timeout: HUNG_AFTER_MS }, () => {
   let stage: Stage
   let lan: Lan
   let watch: ArpWatch

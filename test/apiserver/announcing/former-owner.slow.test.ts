@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { type TestContext, test } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { electionOrder } from '@clarion/lab/cluster/election'
+import { HUNG_AFTER_MS } from '@clarion/lab/machine/hung'
 import { ipBatch } from '@clarion/lab/machine/run'
 import { faultsOf } from '@clarion/lab/network/faults'
 import { whyNoLan } from '@clarion/lab/network/lane'
@@ -17,7 +18,7 @@ import { openStage } from '../support/stage.ts'
 const GOAL_MS = 5_000
 /** Gossip has given its verdicts by then, and a loop would have had several rounds. */
 const SPLIT_MS = 15_000
-const options = { skip: whyNoLan() ?? false, timeout: 240_000 }
+const options = { skip: whyNoLan() ?? false, timeout: HUNG_AFTER_MS }
 
 async function begin(t: TestContext) {
   const stage = await openStage(['192.0.2.128/25'])

@@ -10,6 +10,7 @@ import { epoch } from '@clarion/lab/instruments/epoch'
 import { type ArpWatch, getHttp, serve, watchArp } from '@clarion/lab/instruments/instruments'
 import { type StallWatch, watchStalls } from '@clarion/lab/instruments/stalls'
 import { findUnsteadyAnswers } from '@clarion/lab/judges/steady-answers'
+import { HUNG_AFTER_MS } from '@clarion/lab/machine/hung'
 import type { Program } from '@clarion/lab/machine/processes'
 import { type Faults, faultsOf } from '@clarion/lab/network/faults'
 import { whyNoLan } from '@clarion/lab/network/lane'
@@ -37,7 +38,7 @@ const UNANSWERED_MS = 500
 const READS_SERVICES = /\/api\/v1\/services\?(?!.*limit=1(&|$))/
 const HEALTH = 'http://127.0.0.1:17472/readyz'
 
-describe('three speakers and a controller at an API server', { skip: whyNoLan() ?? false, timeout: 420_000 }, () => {
+describe('three speakers and a controller at an API server', { skip: whyNoLan() ?? false, timeout: HUNG_AFTER_MS }, () => {
   let stage: Stage
   let lan: Lan
   let faults: Faults

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict'
 import { writeFileSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import { after, before, describe, test } from 'node:test'
+import { HUNG_AFTER_MS } from '@clarion/lab/machine/hung'
 import { parseAllDocuments } from 'yaml'
 import { at, type PlainObject, textAt } from '../../../packages/kinds/src/plain.ts'
 import { ROOT } from '../../../scripts/tools.ts'
@@ -35,7 +36,7 @@ const OTHER_CHANGES: readonly PlainObject[] = [
   { status: { podIP: null, podIPs: null } },
 ]
 
-describe('the right to mark pods', { skip: whyNoKubectl() ?? false, timeout: 240_000 }, () => {
+describe('the right to mark pods', { skip: whyNoKubectl() ?? false, timeout: HUNG_AFTER_MS }, () => {
   let stage: Stage
 
   before(async () => {

@@ -6,6 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { NAMESPACE } from '@clarion/lab/cluster/manifests'
 import { epoch } from '@clarion/lab/instruments/epoch'
 import { getHttp } from '@clarion/lab/instruments/instruments'
+import { HUNG_AFTER_MS } from '@clarion/lab/machine/hung'
 import { nodeProgram, type Program, start } from '@clarion/lab/machine/processes'
 import { type Faults, faultsOf } from '@clarion/lab/network/faults'
 import { whyNoLan } from '@clarion/lab/network/lane'
@@ -26,7 +27,7 @@ const MARKED_WITHIN_MS = 8_000
 /** Speakers forget a node after 60 s. The random histories have that case too, on a virtual clock. */
 const DEAD_FOR_MS = process.env.CLARION_LONG === undefined ? 0 : 65_000
 
-describe('early marking', { skip: whyNoLan() ?? whyNoKubectl() ?? false, timeout: 300_000 }, () => {
+describe('early marking', { skip: whyNoLan() ?? whyNoKubectl() ?? false, timeout: HUNG_AFTER_MS }, () => {
   let stage: Stage
   let lan: Lan
   let faults: Faults

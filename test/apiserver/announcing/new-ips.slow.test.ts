@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { test } from 'node:test'
+import { HUNG_AFTER_MS } from '@clarion/lab/machine/hung'
 import { start } from '@clarion/lab/machine/processes'
 import { run } from '@clarion/lab/machine/run'
 import { whyNoLan } from '@clarion/lab/network/lane'
@@ -15,7 +16,10 @@ import { openStage } from '../support/stage.ts'
 
 const READY_MS = 60_000
 
-test('new Services pass over a file server and a virtual IP', { skip: whyNoLan() ?? false, timeout: 300_000 }, async (t) => {
+test('new Services pass over a file server and a virtual IP', {
+  skip: whyNoLan() ?? false,
+  timeout: HUNG_AFTER_MS,
+}, async (t) => {
   const stage = await openStage(['192.0.2.128/28', '2001:db8:1::128/125'])
   t.after(() => stage.end())
   const { lane, lifetime, programs } = stage

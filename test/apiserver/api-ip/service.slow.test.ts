@@ -1,6 +1,7 @@
 /** Kubernetes does not promise to leave the type of the Service `kubernetes` alone, so the oldest and the newest version must both show it. */
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { HUNG_AFTER_MS } from '@clarion/lab/machine/hung'
 import { whyNoLan } from '@clarion/lab/network/lane'
 import { textAt } from '../../../packages/kinds/src/plain.ts'
 import { statusAddresses } from '../allocation/assignments.ts'
@@ -12,7 +13,7 @@ const skip = whyNoLan() ?? whyNoServiceRecipe() ?? false
 const PROGRAMS = { newest: process.env.KUBEBUILDER_ASSETS ?? '', oldest: installOldestKubernetes(console.log) }
 
 for (const [version, folder] of Object.entries(PROGRAMS)) {
-  test(`the Service kubernetes as a LoadBalancer, on the ${version} Kubernetes`, { skip, timeout: 900_000 }, async (t) => {
+  test(`the Service kubernetes as a LoadBalancer, on the ${version} Kubernetes`, { skip, timeout: HUNG_AFTER_MS }, async (t) => {
     process.env.KUBEBUILDER_ASSETS = folder
     const { site, awaitServed, restartAllServers, measure } = await openServiceRecipe()
     const { lane } = site.stage

@@ -7,13 +7,14 @@ import { after, before, describe, test } from 'node:test'
 import { rootCertificates } from 'node:tls'
 import { connectApi } from '@clarion/kube'
 import { eventually } from '@clarion/lab/machine/eventually'
+import { HUNG_AFTER_MS } from '@clarion/lab/machine/hung'
 import { type Lifetime, openLifetime } from '@clarion/lab/machine/lifetime'
 import { systemClock } from '@clarion/program/clock'
 import { ApiClient } from '../../../packages/kube/src/client/client.ts'
 import { inCluster } from '../../../packages/kube/src/client/kubeconfig/in-cluster.ts'
 import { type ApiServer, startApiServer } from '../support/apiserver.ts'
 
-describe('a connection', { timeout: 120_000 }, () => {
+describe('a connection', { timeout: HUNG_AFTER_MS }, () => {
   let lifetime: Lifetime
   let server: ApiServer
   let folder: string

@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
 import type { JoinClaim, ServiceView } from '@clarion/core'
+import { HUNG_AFTER_MS } from '@clarion/lab/machine/hung'
 import { DONE } from '../../../packages/cluster/src/cluster.ts'
 import { ip } from '../../../packages/inet/src/testing/addresses.ts'
 import { CLAIMS_AT, MERGE, METALLB_AT, refusedRequests, SERVICES_AT, serviceObject } from '../support/lane.ts'
@@ -11,7 +12,7 @@ import { claimFor, effectStage, give } from './effect-stage.ts'
 const METALLB = { apiVersion: 'metallb.io/v1beta1' }
 const INT64_MAX = 9_223_372_036_854_775_807n
 
-describe('effects on claims', { timeout: 180_000 }, () => {
+describe('effects on claims', { timeout: HUNG_AFTER_MS }, () => {
   const on = effectStage()
   before(on.open)
   after(on.end)

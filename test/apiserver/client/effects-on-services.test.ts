@@ -4,6 +4,7 @@ import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
 import type { WriteStatus } from '@clarion/core'
 import { CONTROLLER_KINDS } from '@clarion/kinds'
+import { HUNG_AFTER_MS } from '@clarion/lab/machine/hung'
 import { DONE } from '../../../packages/cluster/src/cluster.ts'
 import { ip } from '../../../packages/inet/src/testing/addresses.ts'
 import { textAt } from '../../../packages/kinds/src/plain.ts'
@@ -29,7 +30,7 @@ const types = async (conditions: () => Promise<unknown>): Promise<readonly unkno
 
 const RELEASED_AT = 'clarion.dev/released-at'
 
-describe('effects on Services', { timeout: 180_000 }, () => {
+describe('effects on Services', { timeout: HUNG_AFTER_MS }, () => {
   const on = effectStage()
   before(on.open)
   after(on.end)

@@ -4,13 +4,14 @@ import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
 import { SPEAKER_KINDS } from '@clarion/kinds'
 import { NAMESPACE } from '@clarion/lab/cluster/manifests'
+import { HUNG_AFTER_MS } from '@clarion/lab/machine/hung'
 import { DONE } from '../../../packages/cluster/src/cluster.ts'
 import { eventually, inside, METALLB_AT, objectOf, refusedRequests } from '../support/lane.ts'
 import { effectStage } from './effect-stage.ts'
 
 const METALLB = { apiVersion: 'metallb.io/v1beta1' }
 
-describe('effects that report', { timeout: 180_000 }, () => {
+describe('effects that report', { timeout: HUNG_AFTER_MS }, () => {
   const on = effectStage()
   before(on.open)
   after(on.end)

@@ -3,12 +3,13 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { CONTROLLER_KINDS } from '@clarion/kinds'
+import { HUNG_AFTER_MS } from '@clarion/lab/machine/hung'
 import { ip } from '../../../packages/inet/src/testing/addresses.ts'
 import { refusedRequests } from '../support/lane.ts'
 import { isList, isWatch } from '../support/proxy.ts'
 import { faultStage, ofServices } from './fault-stage.ts'
 
-describe('faults in answers', { timeout: 300_000 }, () => {
+describe('faults in answers', { timeout: HUNG_AFTER_MS }, () => {
   const on = faultStage()
 
   test('answers of 500, and of 503 without JSON', async () => {

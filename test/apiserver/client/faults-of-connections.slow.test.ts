@@ -4,10 +4,11 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { HUNG_AFTER_MS } from '@clarion/lab/machine/hung'
 import { isList, isWatch } from '../support/proxy.ts'
 import { FAULTY_KINDS, faultStage, ofServices, SILENCE } from './fault-stage.ts'
 
-describe('faults of connections', { timeout: 300_000 }, () => {
+describe('faults of connections', { timeout: HUNG_AFTER_MS }, () => {
   const on = faultStage()
 
   test('a connection reset', async () => {

@@ -1,10 +1,11 @@
 /** Missing kinds, and servers that restart, forget or lose everything: each case is recognized. */
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
+import { HUNG_AFTER_MS } from '@clarion/lab/machine/hung'
 import { CLAIMS_AT, eventually, MERGE, METALLB_AT, refusedRequests, SERVICES_AT, serviceObject } from '../support/lane.ts'
 import { faultStage } from './fault-stage.ts'
 
-describe('faults of servers', { timeout: 300_000 }, () => {
+describe('faults of servers', { timeout: HUNG_AFTER_MS }, () => {
   const on = faultStage()
 
   describe('a kind that is missing', () => {

@@ -14,6 +14,7 @@ import { join } from 'node:path'
 import { after, describe, type TestContext, test } from 'node:test'
 import { createServer as createTlsServer, type TlsOptions } from 'node:tls'
 import { connectApi } from '@clarion/kube'
+import { HUNG_AFTER_MS } from '@clarion/lab/machine/hung'
 import { assertIsolated } from '@clarion/lab/network/isolation'
 import { forwardedGet } from '../../../packages/kube/src/client/port-forward.ts'
 import { sendOverHttp } from '../../../packages/netbox/src/client.ts'
@@ -163,7 +164,7 @@ async function tryClients(context: TestContext, row: Row, way: Way) {
 }
 
 for (const [part, rows] of Object.entries({ 'both reach': REACHED, 'both refuse': REFUSED, 'only kubectl reaches': LIMITS })) {
-  describe(part, { skip: whyNoKubectl() ?? false, timeout: 600_000 }, () => {
+  describe(part, { skip: whyNoKubectl() ?? false, timeout: HUNG_AFTER_MS }, () => {
     assertIsolated()
     for (const [name, row] of Object.entries(rows)) {
       test(name, async (context) => {

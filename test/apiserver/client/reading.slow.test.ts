@@ -4,6 +4,7 @@ import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
 import { CONTROLLER_KINDS, SPEAKER_KINDS } from '@clarion/kinds'
 import { NAMESPACE } from '@clarion/lab/cluster/manifests'
+import { HUNG_AFTER_MS } from '@clarion/lab/machine/hung'
 import { ip } from '../../../packages/inet/src/testing/addresses.ts'
 import {
   type ApiServerLane,
@@ -35,7 +36,7 @@ const claim = (address: string, of: { name: string; uid: string }, phase = 'Assi
   status: { phase },
 })
 
-describe('reading', { timeout: 180_000 }, () => {
+describe('reading', { timeout: HUNG_AFTER_MS }, () => {
   let lane: ApiServerLane
   const uidOf = async (name: string) => String(objectOf((await lane.admin('GET', `${SERVICES_AT}/${name}`)).metadata).uid)
 

@@ -4,6 +4,7 @@ import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
 import { NAMESPACE } from '@clarion/lab/cluster/manifests'
+import { HUNG_AFTER_MS } from '@clarion/lab/machine/hung'
 import { parse } from 'yaml'
 import type { PlainObject } from '../../../packages/kinds/src/plain.ts'
 import { loseEverything, nameOf } from '../allocation/backup.ts'
@@ -15,7 +16,7 @@ import { openStage, type Stage } from '../support/stage.ts'
 const PEERS_AT = `/apis/metallb.io/v1beta2/namespaces/${NAMESPACE}/bgppeers`
 const SECRETS_AT = `/api/v1/namespaces/${NAMESPACE}/secrets`
 
-describe('clarion backup and restore', { timeout: 180_000 }, () => {
+describe('clarion backup and restore', { timeout: HUNG_AFTER_MS }, () => {
   let stage: Stage
   let controller: RunningProgram
   let file: string

@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
 import { NAMESPACE } from '@clarion/lab/cluster/manifests'
+import { HUNG_AFTER_MS } from '@clarion/lab/machine/hung'
 import { serveHealth, systemClock } from '@clarion/program'
 import { ip } from '../../../packages/inet/src/testing/addresses.ts'
 import type { PlainObject } from '../../../packages/kinds/src/plain.ts'
@@ -32,7 +33,7 @@ const NODES = ['n1', 'n2'].map((name, i) => ({ name, ns: '', mac: '', ip: `192.0
 const HEALTH_PORT = 17_472
 const ASK = 'clarion-ask-speakers'
 
-describe('clarion at an API server', { timeout: 120_000 }, () => {
+describe('clarion at an API server', { timeout: HUNG_AFTER_MS }, () => {
   let stage: Stage
   let carrier: PortCarrier
   let controller: RunningProgram

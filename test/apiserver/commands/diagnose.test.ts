@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
 import { NAMESPACE } from '@clarion/lab/cluster/manifests'
+import { HUNG_AFTER_MS } from '@clarion/lab/machine/hung'
 import { serveHealth, systemClock } from '@clarion/program'
 import { speakerMetrics } from '../../../packages/speaker/src/main/metrics.ts'
 import { statePages } from '../../../packages/speaker/src/main/state-pages.ts'
@@ -22,7 +23,7 @@ const PLANTED = ['gossip', 'peer', 'applied', 'annotated', 'variable', 'argument
 )
 const [GOSSIP, PEER, APPLIED, ANNOTATED, VARIABLE, ARGUMENT, LOGGED, SAID, CONFIG] = PLANTED
 
-describe('clarion diagnose', { timeout: 120_000 }, () => {
+describe('clarion diagnose', { timeout: HUNG_AFTER_MS }, () => {
   let stage: Stage
   let folder: string
   const run = (user: 'admin' | 'stranger', archive: string) =>

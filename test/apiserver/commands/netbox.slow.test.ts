@@ -4,6 +4,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
 import { NAMESPACE } from '@clarion/lab/cluster/manifests'
+import { HUNG_AFTER_MS } from '@clarion/lab/machine/hung'
 import { parseAllDocuments } from 'yaml'
 import { at, type PlainObject, textAt } from '../../../packages/kinds/src/plain.ts'
 import { FakeNetBox, TOKEN } from '../../netbox/fake.ts'
@@ -20,7 +21,7 @@ const EXCLUSION_AT = '/apis/clarion.dev/v1alpha1/addressreservations/netbox-web'
 const VALUES = { url: 'https://netbox.example', tokenSecret: 'netbox-token', pools: ['web'] }
 const ACCOUNT = `--as=system:serviceaccount:${NAMESPACE}:clarion-netbox`
 
-describe('clarion netbox', { skip: whyNoKubectl() ?? false, timeout: 240_000 }, () => {
+describe('clarion netbox', { skip: whyNoKubectl() ?? false, timeout: HUNG_AFTER_MS }, () => {
   const netbox = new FakeNetBox({
     tags: ['clarion-prod'],
     prefixes: [{ prefix: '2001:db8::/64', tags: [1] }],

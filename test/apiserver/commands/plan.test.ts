@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
 import { NAMESPACE } from '@clarion/lab/cluster/manifests'
+import { HUNG_AFTER_MS } from '@clarion/lab/machine/hung'
 import type { PlanReport } from '../../../packages/cli/src/commands/plan/report.ts'
 import { KINDS } from '../../../packages/kinds/src/kinds.ts'
 import { type PlainObject, textAt } from '../../../packages/kinds/src/plain.ts'
@@ -75,7 +76,7 @@ const EDITS: readonly PlainObject[] = [
   ...each('type', 'NodePort'),
 ]
 
-describe('clarion plan at an API server', { timeout: 180_000 }, () => {
+describe('clarion plan at an API server', { timeout: HUNG_AFTER_MS }, () => {
   let lane: ApiServerLane
   const folder = mkdtempSync(join(tmpdir(), 'clarion-plan-'))
   /** Its context has the namespace of SERVICES, because the manifests name none. */

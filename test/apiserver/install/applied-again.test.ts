@@ -6,6 +6,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
 import { NAMESPACE } from '@clarion/lab/cluster/manifests'
+import { HUNG_AFTER_MS } from '@clarion/lab/machine/hung'
 import { type Lifetime, openLifetime } from '@clarion/lab/machine/lifetime'
 import { stringify } from 'yaml'
 import { openHelm } from '../kubernetes/helm.ts'
@@ -15,7 +16,7 @@ import { OPERATOR_KINDS } from './operator-kinds.ts'
 
 const MANIFEST = join(import.meta.dirname, '..', '..', '..', 'manifests', 'clarion-prometheus.yaml')
 
-describe('applied again, no object changes', { skip: whyNoKubectl() ?? false, timeout: 180_000 }, () => {
+describe('applied again, no object changes', { skip: whyNoKubectl() ?? false, timeout: HUNG_AFTER_MS }, () => {
   let lane: ApiServerLane
   let lifetime: Lifetime
   before(async () => {

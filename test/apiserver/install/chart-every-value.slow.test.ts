@@ -5,6 +5,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { NAMESPACE } from '@clarion/lab/cluster/manifests'
+import { HUNG_AFTER_MS } from '@clarion/lab/machine/hung'
 import { openLifetime } from '@clarion/lab/machine/lifetime'
 import { parse } from 'yaml'
 import { at, isPlainObject, mergePatch, type Plain, type PlainObject } from '../../../packages/kinds/src/plain.ts'
@@ -37,7 +38,7 @@ const RELEASES: readonly PlainObject[] = [
   { l2Advertisements: { all: {} }, ...withoutProbe('readinessProbe') },
 ]
 
-test('every value has an effect', { skip: whyNoKubectl() ?? false, timeout: 900_000 }, async (t) => {
+test('every value has an effect', { skip: whyNoKubectl() ?? false, timeout: HUNG_AFTER_MS }, async (t) => {
   const lifetime = openLifetime()
   t.after(() => lifetime.end())
   const helm = openHelm(NAMESPACE, lifetime)

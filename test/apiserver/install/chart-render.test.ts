@@ -4,6 +4,7 @@ import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { after, describe, test } from 'node:test'
 import { NAMESPACE } from '@clarion/lab/cluster/manifests'
+import { HUNG_AFTER_MS } from '@clarion/lab/machine/hung'
 import { openLifetime } from '@clarion/lab/machine/lifetime'
 import { parse } from 'yaml'
 import { controllerFlags } from '../../../packages/controller/src/flags.ts'
@@ -20,7 +21,7 @@ const FIELDS = { 'metadata.namespace': NAMESPACE, 'metadata.name': 'pod', 'spec.
 const METALLB_SERVED = ['--api-versions', 'metallb.io/v1beta1/IPAddressPool']
 const ALL_SERVED = [...METALLB_SERVED, '--api-versions', 'clarion.dev/v1alpha1/AddressClaim']
 
-describe('the chart', { skip: whyNoKubectl() ?? false, timeout: 240_000 }, () => {
+describe('the chart', { skip: whyNoKubectl() ?? false, timeout: HUNG_AFTER_MS }, () => {
   const lifetime = openLifetime()
   const helm = openHelm(NAMESPACE, lifetime)
   after(() => lifetime.end())

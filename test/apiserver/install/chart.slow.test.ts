@@ -4,6 +4,7 @@ import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
 import { after, before, describe, test } from 'node:test'
 import { NAMESPACE } from '@clarion/lab/cluster/manifests'
+import { HUNG_AFTER_MS } from '@clarion/lab/machine/hung'
 import { type Lifetime, openLifetime } from '@clarion/lab/machine/lifetime'
 import { stringify } from 'yaml'
 import type { PlainObject } from '../../../packages/kinds/src/plain.ts'
@@ -22,7 +23,7 @@ const WORKLOADS = [
   ['daemonsets', 'speaker'],
 ] as const
 
-describe('the chart', { skip: whyNoKubectl() ?? false, timeout: 300_000 }, () => {
+describe('the chart', { skip: whyNoKubectl() ?? false, timeout: HUNG_AFTER_MS }, () => {
   let lane: ApiServerLane
   let lifetime: Lifetime
   let helm: Helm

@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
 import { NAMESPACE } from '@clarion/lab/cluster/manifests'
+import { HUNG_AFTER_MS } from '@clarion/lab/machine/hung'
 import { type Lifetime, openLifetime } from '@clarion/lab/machine/lifetime'
 import { parse } from 'yaml'
 import { compareCrd } from '../../../packages/kinds/src/crd/compare-crd.ts'
@@ -40,7 +41,7 @@ const crds = whole.map((crd) => {
   return { ...crd, spec }
 })
 
-describe('CRDs', { timeout: 240_000 }, () => {
+describe('CRDs', { timeout: HUNG_AFTER_MS }, () => {
   let lifetime: Lifetime
   let ask: BareClient
 

@@ -7,6 +7,7 @@ import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
 import { isDeepStrictEqual } from 'node:util'
 import { NAMESPACE } from '@clarion/lab/cluster/manifests'
+import { HUNG_AFTER_MS } from '@clarion/lab/machine/hung'
 import { parseAllDocuments, stringify } from 'yaml'
 import type { PlainObject } from '../../../packages/kinds/src/plain.ts'
 import { textAt } from '../../../packages/kinds/src/plain.ts'
@@ -27,7 +28,7 @@ const MADE_OTHERWISE = 'last-applied-configuration annotation'
 const ROOT = join(import.meta.dirname, '..', '..', '..')
 const SECRET_AT = `/api/v1/namespaces/${NAMESPACE}/secrets/memberlist`
 
-describe('the manifest', { timeout: 240_000 }, () => {
+describe('the manifest', { timeout: HUNG_AFTER_MS }, () => {
   let lane: ApiServerLane
   const answers: { readonly what: string; readonly dry: ApiServerAnswer; readonly real: ApiServerAnswer }[] = []
 

@@ -7,6 +7,7 @@ import { isDeepStrictEqual } from 'node:util'
 import { electionOrder } from '@clarion/lab/cluster/election'
 import { NAMESPACE } from '@clarion/lab/cluster/manifests'
 import { getHttp } from '@clarion/lab/instruments/instruments'
+import { HUNG_AFTER_MS } from '@clarion/lab/machine/hung'
 import type { Program } from '@clarion/lab/machine/processes'
 import { whyNoLan } from '@clarion/lab/network/lane'
 import { buildLan, type Host, type Lan } from '@clarion/lab/network/topology'
@@ -40,7 +41,7 @@ const isForMetalLB = ({ resource, verb }: Right): boolean =>
 
 describe('the programs with the roles, environment and pods of the manifest', {
   skip: whyNoLan() ?? false,
-  timeout: 240_000,
+  timeout: HUNG_AFTER_MS,
 }, () => {
   let stage: Stage
   let lane: ApiServerLane

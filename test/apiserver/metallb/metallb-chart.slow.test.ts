@@ -5,6 +5,7 @@ import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
 import { NAMESPACE } from '@clarion/lab/cluster/manifests'
+import { HUNG_AFTER_MS } from '@clarion/lab/machine/hung'
 import { type Lifetime, openLifetime } from '@clarion/lab/machine/lifetime'
 import { textAt } from '../../../packages/kinds/src/plain.ts'
 import { type Helm, openHelm, writeChart } from '../kubernetes/helm.ts'
@@ -18,7 +19,7 @@ const APPS_AT = `/apis/apps/v1/namespaces/${NAMESPACE}`
 const PEERS_AT = `/apis/metallb.io/v1beta2/namespaces/${NAMESPACE}/bgppeers`
 const WEBHOOKS_AT = '/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations'
 
-describe('a release of MetalLB’s chart', { skip: whyNoKubectl() ?? whyNoMetalLB() ?? false, timeout: 240_000 }, () => {
+describe('a release of MetalLB’s chart', { skip: whyNoKubectl() ?? whyNoMetalLB() ?? false, timeout: HUNG_AFTER_MS }, () => {
   let lane: ApiServerLane
   let lifetime: Lifetime
   let theirs: Helm

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, test } from 'node:test'
 import { NAMESPACE } from '@clarion/lab/cluster/manifests'
+import { HUNG_AFTER_MS } from '@clarion/lab/machine/hung'
 import { type Lifetime, openLifetime } from '@clarion/lab/machine/lifetime'
 import type { Migration } from '../../../packages/cli/src/commands/plan/report.ts'
 import { at, type PlainObject, textAt } from '../../../packages/kinds/src/plain.ts'
@@ -57,7 +58,10 @@ patches:
 `
 const DENY = '{apiVersion: networking.k8s.io/v1, kind: NetworkPolicy, metadata: {name: deny}, spec: {podSelector: {}}}'
 
-describe('clarion plan and MetalLB’s installers', { skip: whyNoKubectl() ?? whyNoMetalLB() ?? false, timeout: 900_000 }, () => {
+describe('clarion plan and MetalLB’s installers', {
+  skip: whyNoKubectl() ?? whyNoMetalLB() ?? false,
+  timeout: HUNG_AFTER_MS,
+}, () => {
   let lane: ApiServerLane
   let lifetime: Lifetime
   let folder: PageFolder

@@ -8,6 +8,7 @@ import { electionOrder } from '@clarion/lab/cluster/election'
 import { epoch } from '@clarion/lab/instruments/epoch'
 import { type ArpWatch, watchArp } from '@clarion/lab/instruments/instruments'
 import { conflicts, gaps, neverTwoAnswerersLongerThan } from '@clarion/lab/judges/history'
+import { HUNG_AFTER_MS } from '@clarion/lab/machine/hung'
 import { type Lifetime, openLifetime } from '@clarion/lab/machine/lifetime'
 import type { Program } from '@clarion/lab/machine/processes'
 import { type Faults, faultsOf } from '@clarion/lab/network/faults'
@@ -56,7 +57,7 @@ const TWO_MS = 5_000
 const skip = whyNoLan() ?? whyNoKubectl() ?? whyNoMetalLB() ?? false
 
 for (const version of [METALLB_VERSION, SAME_KEY_METALLB_VERSION, OLD_METALLB_VERSION] as const)
-  describe(`from MetalLB ${version} itself, and back`, { skip, timeout: 420_000 }, () => testMigration(version))
+  describe(`from MetalLB ${version} itself, and back`, { skip, timeout: HUNG_AFTER_MS }, () => testMigration(version))
 
 /** Each of the versions has another gossip key. The earlier ones get only the tests that mix speakers. */
 function testMigration(version: MetalLBModule['version']): void {

@@ -1,6 +1,7 @@
 /** Our definitions of MetalLB's kinds compared with MetalLB's manifest: the same versions, columns, defaults and rules, with other descriptions. */
 import assert from 'node:assert/strict'
 import { before, describe, test } from 'node:test'
+import { HUNG_AFTER_MS } from '@clarion/lab/machine/hung'
 import { parse } from 'yaml'
 import { crdFiles } from '../../../packages/kinds/src/crd/crd-object.ts'
 import { isPlainObject, type Plain, type PlainObject } from '../../../packages/kinds/src/plain.ts'
@@ -14,7 +15,7 @@ const KNOWN: readonly (readonly [where: RegExp, why: string])[] = [
   [/^configurationstates .*\.conditions\.items\.properties\.type\.pattern$/, 'the same, as a pattern of JavaScript’s'],
 ]
 
-describe('kinds of MetalLB', { skip: whyNoMetalLB() ?? false, timeout: 120_000 }, () => {
+describe('kinds of MetalLB', { skip: whyNoMetalLB() ?? false, timeout: HUNG_AFTER_MS }, () => {
   let theirs: ReadonlyMap<string, PlainObject>
   const ours = specs([...crdFiles().values()].map((text) => parse(text)))
 

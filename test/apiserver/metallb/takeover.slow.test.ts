@@ -7,6 +7,7 @@ import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { NAMESPACE } from '@clarion/lab/cluster/manifests'
+import { HUNG_AFTER_MS } from '@clarion/lab/machine/hung'
 import { type Lifetime, openLifetime } from '@clarion/lab/machine/lifetime'
 import { KIND_AT } from '../../../packages/controller/src/webhook/routes.ts'
 import type { PlainObject } from '../../../packages/kinds/src/plain.ts'
@@ -32,7 +33,7 @@ const READY_MS = 30_000
 const WATCHED_MS = 3_000
 const POOL = { addresses: ['192.0.2.0/25'] }
 
-describe('Clarion instead of MetalLB', { skip: whyNoKubectl() ?? false, timeout: 240_000 }, () => {
+describe('Clarion instead of MetalLB', { skip: whyNoKubectl() ?? false, timeout: HUNG_AFTER_MS }, () => {
   let lane: ApiServerLane
   let lifetime: Lifetime
   let kubectl: RunKubectl

@@ -11,6 +11,7 @@ import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
 import { after, afterEach, before, beforeEach, describe, test } from 'node:test'
+import { HUNG_AFTER_MS } from '@clarion/lab/machine/hung'
 import { openLifetime } from '@clarion/lab/machine/lifetime'
 import { VERSION } from '@clarion/program'
 import { at, mergePatch } from '../../../packages/kinds/src/plain.ts'
@@ -31,7 +32,7 @@ import { FORMS } from './forms.ts'
 
 const IMAGE = imageName('registry.example/team/lb', VERSION)
 
-describe('a published release in an empty folder', { skip: whyNoKubectl() ?? false, timeout: 900_000 }, () => {
+describe('a published release in an empty folder', { skip: whyNoKubectl() ?? false, timeout: HUNG_AFTER_MS }, () => {
   const lifetime = openLifetime()
   let lane: ApiServerLane
   let folder: PageFolder

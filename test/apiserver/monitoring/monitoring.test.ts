@@ -7,6 +7,7 @@ import { isDeepStrictEqual } from 'node:util'
 import { whyNoRouter } from '@clarion/lab/bgp/routers'
 import { epoch } from '@clarion/lab/instruments/epoch'
 import { getHttp, watchArp } from '@clarion/lab/instruments/instruments'
+import { HUNG_AFTER_MS } from '@clarion/lab/machine/hung'
 import { nodeProgram, type Program, start } from '@clarion/lab/machine/processes'
 import { whyNoLan } from '@clarion/lab/network/lane'
 import { buildLan, type Host, type Lan } from '@clarion/lab/network/topology'
@@ -41,7 +42,7 @@ const ADVERTISEMENTS_AT = '/apis/apiextensions.k8s.io/v1/customresourcedefinitio
 
 describe('a real Prometheus', {
   skip: program === undefined ? NO_PROMETHEUS : (whyNoLan() ?? whyNoRouter('bird') ?? false),
-  timeout: 300_000,
+  timeout: HUNG_AFTER_MS,
 }, () => {
   let stage: Stage
   let lan: Lan

@@ -1,6 +1,7 @@
 /** The manual's orders for leaving Cilium and kube-vip. Neither program runs: the tests imitate their writes to Services. */
 import assert from 'node:assert/strict'
 import { type TestContext, test } from 'node:test'
+import { HUNG_AFTER_MS } from '@clarion/lab/machine/hung'
 import { stringify } from 'yaml'
 import type { PlanReport } from '../../../packages/cli/src/commands/plan/report.ts'
 import { at, type PlainObject, textAt } from '../../../packages/kinds/src/plain.ts'
@@ -12,7 +13,7 @@ import { FRR_K8S_CRD } from '../migration/former-objects.ts'
 import { MERGE, objectOf, SERVICES_AT, serviceObject } from '../support/lane.ts'
 import { ALL_SERVICES, openStage, POOLS_AT, type Stage } from '../support/stage.ts'
 
-const OPTIONS = { skip: whyNoKubectl() ?? false, timeout: 240_000 }
+const OPTIONS = { skip: whyNoKubectl() ?? false, timeout: HUNG_AFTER_MS }
 const FINALIZER = 'service.kubernetes.io/load-balancer-cleanup'
 const readSection = (heading: string) => readCommands('docs/reference/other-load-balancers.md', heading).join('')
 

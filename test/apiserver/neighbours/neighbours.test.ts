@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
 import { NAMESPACE } from '@clarion/lab/cluster/manifests'
+import { HUNG_AFTER_MS } from '@clarion/lab/machine/hung'
 import { BACKUP } from '../../../packages/kinds/src/clarion/backup.ts'
 import { at, textAt } from '../../../packages/kinds/src/plain.ts'
 import { RESERVATIONS_AT } from '../allocation/backup.ts'
@@ -13,7 +14,7 @@ import { auditedWrites, listOf, openStage, type Stage } from '../support/stage.t
 import { ADDED, type Mutator, startMutator } from './mutator.ts'
 import { Resetter } from './owners.ts'
 
-describe('the controller and its neighbours', { timeout: 180_000 }, () => {
+describe('the controller and its neighbours', { timeout: HUNG_AFTER_MS }, () => {
   let stage: Stage
   let mutator: Mutator
   let controller: RunningProgram

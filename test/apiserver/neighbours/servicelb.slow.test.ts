@@ -1,6 +1,7 @@
 /** The manual's steps for leaving K3s' ServiceLB. K3s does not run: the test imitates what it leaves behind. */
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { HUNG_AFTER_MS } from '@clarion/lab/machine/hung'
 import { at } from '../../../packages/kinds/src/plain.ts'
 import { openPageFolder } from '../../handbook/folder.ts'
 import { readCommands } from '../../kubernetes/shell.ts'
@@ -13,7 +14,7 @@ const OTHER = 'example.org/other'
 
 test('Services leave the IPs of the nodes, and can be deleted', {
   skip: whyNoKubectl() ?? false,
-  timeout: 240_000,
+  timeout: HUNG_AFTER_MS,
 }, async (t) => {
   const stage = await openStage(['198.51.100.0/28'])
   t.after(() => stage.end())

@@ -8,6 +8,7 @@ import { bgpAdvertisement, bgpPeer } from '@clarion/lab/bgp/objects'
 import { startRouter, whyNoRouter } from '@clarion/lab/bgp/routers'
 import { NAMESPACE } from '@clarion/lab/cluster/manifests'
 import { openBrowser, type RunningUi, startUi, whyNoBrowser } from '@clarion/lab/machine/browser'
+import { HUNG_AFTER_MS } from '@clarion/lab/machine/hung'
 import { freeze } from '@clarion/lab/machine/processes'
 import { run } from '@clarion/lab/machine/run'
 import { whyNoLan } from '@clarion/lab/network/lane'
@@ -20,7 +21,10 @@ import { openSmallCluster, type SmallCluster } from './small-cluster.ts'
 
 const UTC_TIME = /\d\d:\d\d:\d\dZ/
 
-describe('the page’s answers', { skip: whyNoLan() ?? whyNoBrowser() ?? whyNoRouter('bird') ?? false, timeout: 600_000 }, () => {
+describe('the page’s answers', {
+  skip: whyNoLan() ?? whyNoBrowser() ?? whyNoRouter('bird') ?? false,
+  timeout: HUNG_AFTER_MS,
+}, () => {
   let cluster: SmallCluster
   let browser: Browser
   let ui: RunningUi

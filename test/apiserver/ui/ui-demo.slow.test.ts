@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { awaitPageAddress, openBrowser, whyNoBrowser } from '@clarion/lab/machine/browser'
+import { HUNG_AFTER_MS } from '@clarion/lab/machine/hung'
 import { openLifetime } from '@clarion/lab/machine/lifetime'
 import { nodeProgram, start } from '@clarion/lab/machine/processes'
 import { whyNoLan } from '@clarion/lab/network/lane'
@@ -13,7 +14,7 @@ const skip = whyNoLan() ?? whyNoBrowser() ?? false
 
 test('the page of the demo shows the takeover of the story, and a cable that the user pulls', {
   skip,
-  timeout: 300_000,
+  timeout: HUNG_AFTER_MS,
 }, async (t) => {
   const lifetime = openLifetime()
   t.after(() => lifetime.end())

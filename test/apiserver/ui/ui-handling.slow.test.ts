@@ -3,6 +3,7 @@ import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { openBrowser, type RunningUi, startUi, whyNoBrowser } from '@clarion/lab/machine/browser'
+import { HUNG_AFTER_MS } from '@clarion/lab/machine/hung'
 import { whyNoLan } from '@clarion/lab/network/lane'
 import type { Browser, Page } from 'playwright-core'
 import { eventually } from '../support/lane.ts'
@@ -13,7 +14,7 @@ import { FROM_FULL_POOL, openSmallCluster, type SmallCluster } from './small-clu
 const LONG_ABSENCE_MS = 35_000
 const LONG_IPV6 = '2001:db8:aaaa:bbbb:cccc:dddd:eeee:0'
 
-describe('the page', { skip: whyNoLan() ?? whyNoBrowser() ?? false, timeout: 600_000 }, () => {
+describe('the page', { skip: whyNoLan() ?? whyNoBrowser() ?? false, timeout: HUNG_AFTER_MS }, () => {
   let cluster: SmallCluster
   let browser: Browser
   let ui: RunningUi

@@ -6,6 +6,7 @@
 import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
 import { openBrowser, startUi, whyNoBrowser } from '@clarion/lab/machine/browser'
+import { HUNG_AFTER_MS } from '@clarion/lab/machine/hung'
 import type { Mend } from '@clarion/lab/network/faults'
 import { whyNoLan } from '@clarion/lab/network/lane'
 import type { Browser, Page } from 'playwright-core'
@@ -17,7 +18,7 @@ import { openSmallCluster, type SmallCluster } from './small-cluster.ts'
 /** This Service has the policy Local, and its only pod on n1. */
 const LOCAL = 'git/ssh'
 
-describe('an incident', { skip: whyNoLan() ?? whyNoBrowser() ?? false, timeout: 400_000 }, () => {
+describe('an incident', { skip: whyNoLan() ?? whyNoBrowser() ?? false, timeout: HUNG_AFTER_MS }, () => {
   let cluster: SmallCluster
   let browser: Browser
   let page: Page

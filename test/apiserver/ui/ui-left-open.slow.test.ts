@@ -3,6 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { after, before, describe, test } from 'node:test'
 import { textAt } from '@clarion/kinds'
 import { openBrowser, type RunningUi, startUi, whyNoBrowser } from '@clarion/lab/machine/browser'
+import { HUNG_AFTER_MS } from '@clarion/lab/machine/hung'
 import { freeze } from '@clarion/lab/machine/processes'
 import { whyNoLan } from '@clarion/lab/network/lane'
 import type { Browser, Page } from 'playwright-core'
@@ -12,7 +13,7 @@ import { startTcpRelay, type TcpRelay } from './tcp-relay.ts'
 
 const ACCOUNTS_AT = '/api/v1/namespaces/default/serviceaccounts'
 
-describe('a page that is left open', { skip: whyNoLan() ?? whyNoBrowser() ?? false, timeout: 480_000 }, () => {
+describe('a page that is left open', { skip: whyNoLan() ?? whyNoBrowser() ?? false, timeout: HUNG_AFTER_MS }, () => {
   let cluster: SmallCluster
   let kubeconfig: string
   let relay: TcpRelay

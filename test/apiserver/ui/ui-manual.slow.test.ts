@@ -5,12 +5,16 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { openBrowser, whyNoBrowser } from '@clarion/lab/machine/browser'
+import { HUNG_AFTER_MS } from '@clarion/lab/machine/hung'
 import { poolYaml } from '../../../packages/diagnosis/src/cluster/testing/test-cluster.ts'
 import { bundle } from '../../../scripts/build.ts'
 
 const manual = 'https://git.example/clarion/docs'
 
-test('the page of a published release links to its manual', { skip: whyNoBrowser() ?? false, timeout: 240_000 }, async (t) => {
+test('the page of a published release links to its manual', {
+  skip: whyNoBrowser() ?? false,
+  timeout: HUNG_AFTER_MS,
+}, async (t) => {
   const home = mkdtempSync(join(tmpdir(), 'clarion-manual-'))
   t.after(() => rmSync(home, { recursive: true }))
   await bundle(home, { publication: { files: 'https://files.example', image: 'registry.example/clarion', manual } })

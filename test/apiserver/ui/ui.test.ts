@@ -4,6 +4,7 @@ import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
 import { openBrowser, type RunningUi, startUi, whyNoBrowser } from '@clarion/lab/machine/browser'
+import { HUNG_AFTER_MS } from '@clarion/lab/machine/hung'
 import { whyNoLan } from '@clarion/lab/network/lane'
 import type { Browser, Page } from 'playwright-core'
 import { readAudit, rightsOf, unused } from '../install/audit.ts'
@@ -44,7 +45,7 @@ const RIGHTS = {
   'pods/portforward': 'Speakers',
 }
 
-describe('the page', { skip: whyNoLan() ?? whyNoBrowser() ?? false, timeout: 480_000 }, () => {
+describe('the page', { skip: whyNoLan() ?? whyNoBrowser() ?? false, timeout: HUNG_AFTER_MS }, () => {
   let cluster: SmallCluster
   let browser: Browser
   let ui: RunningUi

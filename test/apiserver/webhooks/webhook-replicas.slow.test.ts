@@ -5,6 +5,7 @@
 import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { HUNG_AFTER_MS } from '@clarion/lab/machine/hung'
 import { freePorts } from '../support/free-port.ts'
 import { eventually } from '../support/lane.ts'
 import type { RunningProgram } from '../support/programs.ts'
@@ -20,7 +21,7 @@ const HEARD_MS = 2_000
 const LATE_MS = 300
 const DRY = '?dryRun=All'
 
-describe('two controllers that answer webhooks', { timeout: 120_000 }, () => {
+describe('two controllers that answer webhooks', { timeout: HUNG_AFTER_MS }, () => {
   let stage: Stage
   let ask: ReturnType<typeof asking>
   let service: ServicePort

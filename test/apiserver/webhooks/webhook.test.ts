@@ -5,6 +5,7 @@ import { X509Certificate } from 'node:crypto'
 import { after, before, describe, test } from 'node:test'
 import { NAMESPACE } from '@clarion/lab/cluster/manifests'
 import { getHttp } from '@clarion/lab/instruments/instruments'
+import { HUNG_AFTER_MS } from '@clarion/lab/machine/hung'
 import { at, textAt } from '../../../packages/kinds/src/plain.ts'
 import type { ApiServerAnswer } from '../support/bare-client.ts'
 import { freePorts } from '../support/free-port.ts'
@@ -18,7 +19,7 @@ const LIVES = ['--webhook-authority-seconds', '30', '--webhook-certificate-secon
 const SECRET_AT = `/api/v1/namespaces/${NAMESPACE}/secrets/metallb-webhook-cert`
 const DRY = '?dryRun=All'
 
-describe('admission', { timeout: 240_000 }, () => {
+describe('admission', { timeout: HUNG_AFTER_MS }, () => {
   let stage: Stage
   let webhooks: WebhookStage
   let controller: RunningProgram

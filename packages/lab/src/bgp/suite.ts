@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { type TestContext, test } from 'node:test'
+import { HUNG_AFTER_MS } from '../machine/hung.ts'
 import { type Lifetime, openLifetime } from '../machine/lifetime.ts'
 import { nodeProgram, type Program, start } from '../machine/processes.ts'
 import { whyNoLan } from '../network/lane.ts'
@@ -15,7 +16,7 @@ export function clusterTest(
   nodes: number,
   body: (cluster: BgpCluster, t: TestContext) => Promise<void>,
 ): void {
-  test(`${kind}: ${name}`, { skip: whyNoLan() ?? whyNoRouter(kind) ?? false, timeout: 900_000 }, async (t) => {
+  test(`${kind}: ${name}`, { skip: whyNoLan() ?? whyNoRouter(kind) ?? false, timeout: HUNG_AFTER_MS }, async (t) => {
     const lifetime = openLifetime()
     try {
       await body(new BgpCluster(nodes, lifetime, `clarion-${kind}`), t)
