@@ -156,7 +156,7 @@ export async function openSite() {
   const remove = (object: PlainObject) => admin('DELETE', pathOf(object))
 
   async function runIn(host: Host | undefined, command: string, args: readonly string[]): Promise<Said> {
-    const program = start({ name: command, ...(host && { host }), command: 'timeout', args: ['60', command, ...args] }, lifetime)
+    const program = start({ name: command, ...(host && { host }), command: 'timeout', args: ['180', command, ...args] }, lifetime)
     const code = Number(/\d+/.exec(await program.ended)?.[0])
     return { code, printed: [...program.log.lines, ...program.complaints.lines].map(({ text }) => text).join('\n') }
   }

@@ -61,6 +61,12 @@ export interface Table {
   testFromEverywhere(served: readonly Omit<Row, 'is'>[]): void
 }
 
+export async function installWithOneService(site: Site): Promise<void> {
+  for (const object of [ADVERTISEMENT, endpoints('web'), service('web')]) await site.apply(object)
+  site.keepObjects()
+  await Promise.all([site.startController(), site.startSpeakers()])
+}
+
 /** Opens a site for the surrounding suite, and adds a test for each row. `isThorough` also runs the rows that are not quick, and asks on a node. */
 export function testRows(rows: readonly Row[], isThorough: boolean): Table {
   let site: Site
@@ -152,9 +158,7 @@ export function testRows(rows: readonly Row[], isThorough: boolean): Table {
 
   before(async () => {
     site = await openSite()
-    for (const object of [ADVERTISEMENT, endpoints('web'), service('web')]) await site.apply(object)
-    site.keepObjects()
-    await Promise.all([site.startController(), site.startSpeakers()])
+    await installWithOneService(site)
   })
   after(() => site?.stage.end())
 

@@ -17,6 +17,9 @@ import { timeOfText } from './reading.ts'
 const SERVICES = 10_000
 const NODES = Array.from({ length: 200 }, (_, i) => `n${i + 1}`)
 
+/** The command reads all Services first, which takes long on a busy machine. */
+export const FIRST_VIEW_WITHIN_MS = 180_000
+
 export interface LargeCluster {
   readonly ui: RunningUi
   /** Lets one Service ask for a pool that does not exist. Resolves with the milliseconds until the page says so. */
