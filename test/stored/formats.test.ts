@@ -8,6 +8,7 @@ import type { ClaimView } from '@clarion/core'
 import { readManifests } from '@clarion/folder'
 import {
   addressClaimSchema,
+  addressQuotaSchema,
   addressReservationSchema,
   BACKUP,
   configurationStateSchema,
@@ -18,6 +19,7 @@ import {
   serviceSchema,
   viewClaim,
   viewLease,
+  viewQuota,
   viewReservation,
   viewService,
   viewSpeakerReport,
@@ -70,8 +72,8 @@ test.each(['0.2', '0.15'])('a kept configuration of %s', (release) => {
   })
 })
 
-test('a kept configuration of 0.16, with an edit during a hold', () => {
-  expect(readKeptConfig(read('kept-configuration-0.16').data['objects.json'])).toMatchObject({
+test.each(['0.16', '0.17'])('a kept configuration of %s, with an edit during a hold', (release) => {
+  expect(readKeptConfig(read(`kept-configuration-${release}`).data['objects.json'])).toMatchObject({
     objects: { pools: [{ name: 'dmz', spec: { addresses: ['203.0.113.0/29'] } }] },
     earlier: [{ pools: [{ name: 'web', spec: { addresses: ['192.0.2.128/29'] } }] }],
   })
@@ -108,7 +110,7 @@ describe.each([
     ({ status, metadata, ...object }: Stored) => ({ ...object, metadata: { ...metadata, uid: 'new' } }),
   ],
 ])('objects %s', (_, store) => {
-  test.each(['0.4', '0.15', '0.16'])('of %s', (release) => {
+  test.each(['0.4', '0.15', '0.16', '0.17'])('of %s', (release) => {
     const stored = (kind: string) => itemsOf(`objects-${release}`, kind).map(store)
     const services = stored('Service')
       .map((object) => serviceSchema.parse(object))
@@ -128,6 +130,11 @@ describe.each([
     const [vip] = stored('AddressReservation').map((object) => viewReservation(addressReservationSchema.parse(object)))
     expect(vip?.chosen).toEqual(['192.0.2.131', '192.0.2.132'])
   })
+})
+
+test.each(['objects-0.17', 'backup-0.17'])('the quota in %s', (file) => {
+  const quotas = itemsOf(file, 'AddressQuota').map((object) => viewQuota(addressQuotaSchema.parse(object)))
+  expect(quotas).toMatchObject([{ name: 'few', spec: { scope: 'EachNamespace', namespaces: ['default'], ipv4: 4 } }])
 })
 
 test('a claim of 0.15 records the request of its holder', () => {
