@@ -27,11 +27,11 @@ const OBSTACLES = [
   'uplink-cut',
   'deaf',
   'split',
+  'island',
   'filter',
   'tunnel-down',
   'api-away',
   'off-lan',
-  'released',
 ]
 
 const metrics = controllerMetrics('test')

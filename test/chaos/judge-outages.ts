@@ -1,5 +1,6 @@
 /** No outage lasts much longer than the longest one of gossip alone in the same history. */
 import { type Breach, runningNodes } from './judge-answers.ts'
+import { gossipCard, passes } from './network.ts'
 import { BEYOND_GOSSIP_MS, formatSeconds, type Outage } from './score.ts'
 import type { World } from './stages/stage.ts'
 
@@ -19,9 +20,13 @@ export function judgeOutage(outage: Outage, byGossip: Outage, epochs: readonly E
   return { kind: 'LongOutage', address, text: `${text}; with gossip alone for ${formatSeconds(byGossip.ms)} at most` }
 }
 
-/** Limit: two nodes that exchange heartbeats and no IP packet cannot tell which of them has the fault. */
+/**
+ * Limit: two nodes that exchange heartbeats and no IP packet cannot tell which of them has the fault. Only a third node can show that,
+ * and it must reach the healthy one.
+ */
 function lacksThirdNode(world: World): boolean {
   const { facts } = world
-  const withIp = runningNodes(world).filter((node) => !facts.has('without-ip', node))
-  return facts.all('without-ip').length > 0 && withIp.length < 2
+  const cards = runningNodes(world).map((node) => gossipCard(facts, node))
+  const hasPairWithIp = cards.some((a) => cards.some((b) => a !== b && passes(facts, a, b, 'gossip')))
+  return facts.all('without-ip').length > 0 && !hasPairWithIp
 }

@@ -82,6 +82,7 @@ describe('the judge of calm finds', () => {
     [['NeedlessMove'], ['pause n1', 'after 1s', 'end pause n1', 'after 10s'], thereAndBack(10_500)],
     [[], ['uplink-cut n2 lan', 'after 10s'], thereAndBack(17_000)],
     [['ClientMisled'], ['uplink-cut n2 lan', 'after 10s'], [['n2', 17_000] as const, ['n1', 18_700] as const]],
+    [[], ['foreign s1', 'uplink-cut n2 lan', 'after 10s'], [['n2', 17_000] as const, ['n1', 18_700] as const]],
     [['NeedlessMove', 'Restless'], ['after 10s'], [12, 13, 14, 15].flatMap((s) => thereAndBack(1_000 * s))],
   ])('%j after %j', async (kinds, changes, told) => expect(await judge(changes, told)).toEqual(kinds))
 })
