@@ -88,10 +88,13 @@ function drawLayer2(seed: number): History {
   return seed % 5 < 3 ? history : history.map((line) => line.replace(replaced, 'replace '))
 }
 
-/** Some nodes run the last release, and a node changes its release whenever it gets a new pod. */
-export function drawMixedHistory(seed: number): History {
-  const history = drawHistory(seed)
-  const released = new Set(new Dice(seed + 1).some(new Facts(history).nodes))
+/** Chooses a third of the seeds. It uses a die, because the remainders of a seed choose its faults. */
+export const isMixedSeed = (seed: number): boolean => new Dice(seed + 6).happens(1 / 3)
+
+/** Some nodes begin with the last release, but never all. A node changes its release whenever it gets a new pod. */
+export function mixReleases(history: History, seed: number): History {
+  const { nodes } = new Facts(history)
+  const released = new Set(new Dice(seed + 1).some(nodes).slice(0, nodes.length - 1))
   const mixed = Array.from(released, (node) => `released ${node}`)
   for (const line of history) {
     const [, node] = /^end (?:stop|replace) (\w+)$/.exec(line) ?? []

@@ -15,7 +15,7 @@ export function judgeHealth({ client, address, named }: Sight, worldsOf: (ms: nu
   const owner = named?.machine ?? ''
   const couldRelieve = (world: World, node: string, faults: readonly Sickness[]): boolean => {
     const { facts } = world
-    const isOn = !facts.has('without-heartbeats') && !facts.has('stay-when-unhealthy') && facts.all('released').length === 0
+    const isOn = !facts.has('without-heartbeats') && !facts.has('stay-when-unhealthy')
     const isSound = facts.changes.every((line) => /^(service|local|listed-interface|forwarding-off|proxy-down)/.test(line))
     const isWell = faults.every(({ fault }) => !facts.has(fault, node)) && !facts.has('without-ipv6', node)
     return isOn && isSound && isWell && mayAnswer(facts, node, address) && reaches(world, client, node)

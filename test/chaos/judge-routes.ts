@@ -30,7 +30,7 @@ export function judgeRoutes(world: World, router: string, address: string, paths
     return { kind: 'WrongNextHops', text: `${router} sends ${address} to ${seen}; ${wanted} should announce it` }
 
   const isDrained = (node: string) =>
-    (viewOf(node).has('shutting-down', node) && !facts.has('released', node)) ||
+    viewOf(node).has('shutting-down', node) ||
     (viewOf(node).has('cordon', node) && servicesOf(viewOf(node)).some(({ ips, isLocal }) => ips.includes(address) && !isLocal))
   const equal = paths.find((path) => isDrained(nodeOf(path)) && path.localPref >= 100 && path.pathLength <= 1)
   return (

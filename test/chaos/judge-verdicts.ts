@@ -13,9 +13,9 @@ export function* judgeVerdicts(world: World, { readVerdicts }: Pick<Stage, 'read
   const { facts, speakers } = world
   for (const node of runningNodes(world)) {
     const card = lanCard(facts, node)
-    // Released speakers have faults of their own, and a link without a carrier gives no verdicts.
+    // A link without a carrier gives no verdicts.
     const isOnLan = cardsOf(facts, node).some(({ network }) => network === 'lan') && hasCarrier(facts, card)
-    if (facts.has('released', node) || !isOnLan) continue
+    if (!isOnLan) continue
     for (const [member, verdict] of readVerdicts?.(node, card.name) ?? []) {
       if (speakers.get(member)?.state === 'killed' && verdict !== 'Lost')
         yield { kind: 'Undecided', text: `${member} is dead, but the verdict of ${node} is still ${verdict}` }

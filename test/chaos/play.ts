@@ -97,11 +97,13 @@ export async function* listBreaches(
 
 export const playByGossip = (history: History): Promise<Play> => playLayer2(['without-heartbeats', ...history])
 
-/** Plays a history with the speakers of an earlier release on all nodes. */
-export function playByRelease(history: History, commit: string): Promise<Play> {
+export const playByRelease = (history: History, commit: string): Promise<Play> => playLayer2(withRelease(history, commit))
+
+/** Returns the history with the speakers of an earlier release on all nodes. */
+export function withRelease(history: History, commit: string): History {
   const released = new Facts(history).nodes.map((node) => `released ${node}`)
   const others = history.filter((line) => !line.includes('released'))
-  return playLayer2([...(commit === RELEASED ? [] : [`release ${commit}`]), ...released, ...others])
+  return [...(commit === RELEASED ? [] : [`release ${commit}`]), ...released, ...others]
 }
 
 /** Routers and marks change nothing for the clients of the LAN, and take time. */
@@ -125,8 +127,7 @@ export async function* playHistory(history: History, open: OpenStage, notes = ne
   const setting = new Facts(history)
   const stage = await open(setting)
   const marks = setting.has('marking') && !setting.has('without-heartbeats') ? new MarkJudge(stage, setting) : undefined
-  const promisesCalm = !setting.has('without-heartbeats') && setting.all('released').length === 0
-  const calm = promisesCalm ? new CalmJudge(notes.excuses) : undefined
+  const calm = setting.has('without-heartbeats') ? undefined : new CalmJudge(notes.excuses)
   const observer = new Observer(stage, setting, { marks, calm, notes })
   let world: World = { facts: new Facts(), speakers: new Map() }
   let isComplete = false
@@ -286,9 +287,10 @@ class Observer {
   }
 
   async #judgeReports(world: World, sights: readonly Sight[]): Promise<readonly Breach[]> {
+    if (this.#setting.all('release').length > 0) return [] // Older commits play only for the score, and may report in other formats.
     const services = servicesOf(world.facts).map(({ key }) => key)
     const reports = new Map<string, Reports>()
-    for (const node of runningNodes(world).filter((one) => reachesApi(world.facts, one) && !this.#setting.has('released', one))) {
+    for (const node of runningNodes(world).filter((one) => reachesApi(world.facts, one))) {
       const own = await this.#stage.readReports(node, services)
       if (own === undefined) return [{ kind: 'SpeakerGone', text: `the speaker of ${node} has ended` }]
       reports.set(node, own)

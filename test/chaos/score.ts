@@ -53,7 +53,8 @@ interface Pair {
 export class Meter {
   /** One for each wait of the history. */
   readonly arpPeaks: number[] = []
-  readonly #pairs = new Map<string, Pair>()
+  /** By client, and then by address. */
+  readonly #pairs = new Map<string, Map<string, Pair>>()
 
   sample(client: string, address: string, sample: Sample): void {
     this.#pairOf(client, address).samples.push(sample)
@@ -65,7 +66,8 @@ export class Meter {
   }
 
   get score(): Score {
-    const scores = [...this.#pairs.values()].filter(({ samples }) => samples.length > 0).map(scorePair)
+    const pairs = [...this.#pairs.values()].flatMap((byAddress) => [...byAddress.values()])
+    const scores = pairs.filter(({ samples }) => samples.length > 0).map(scorePair)
     const mean = (of: (score: Score) => number) => scores.reduce((sum, score) => sum + of(score) / scores.length, 0)
     return {
       unservedS: mean(({ unservedS }) => unservedS),
@@ -76,8 +78,11 @@ export class Meter {
   }
 
   #pairOf(client: string, address: string): Pair {
-    const pair = this.#pairs.get(`${client} ${address}`) ?? { client, address, samples: [], entries: [] }
-    this.#pairs.set(`${client} ${address}`, pair)
+    const byAddress = this.#pairs.get(client) ?? new Map<string, Pair>()
+    const known = byAddress.get(address)
+    if (known !== undefined) return known
+    const pair: Pair = { client, address, samples: [], entries: [] }
+    this.#pairs.set(client, byAddress.set(address, pair))
     return pair
   }
 }
