@@ -36,7 +36,7 @@ export interface RoutedLan extends Lan {
   /** The sorted next hops of a prefix in the router's kernel. */
   nextHops(prefix: string, at?: Host): readonly string[]
   /** Resolves when exactly these nodes are the next hops of an IPv4 prefix. */
-  routedTo(prefix: string, nodes: readonly Host[]): Promise<void>
+  routedTo(prefix: string, nodes: readonly Host[], withinMs?: number): Promise<void>
 }
 
 export function buildRoutedLan(options: Pick<LanOptions, 'prefix' | 'nodes' | 'lifetime'>): RoutedLan {
@@ -65,15 +65,18 @@ export function buildRoutedLan(options: Pick<LanOptions, 'prefix' | 'nodes' | 'l
     router,
     far,
     nextHops,
-    routedTo: (prefix, nodes) =>
+    routedTo: (prefix, nodes, withinMs) =>
       becomes(
         () => nextHops(prefix),
         nodes.map(({ ip }) => ip),
+        withinMs,
       ),
   }
 }
 
 /** Polls `read` until it returns `wanted`. On timeout the error shows the difference. */
-export async function becomes<T>(read: () => T, wanted: T): Promise<void> {
-  await eventually('a state', async () => isDeepStrictEqual(read(), wanted)).catch(() => assert.deepEqual(read(), wanted))
+export async function becomes<T>(read: () => T, wanted: T, withinMs?: number): Promise<void> {
+  await eventually('a state', async () => isDeepStrictEqual(read(), wanted), withinMs).catch(() =>
+    assert.deepEqual(read(), wanted),
+  )
 }
