@@ -1,8 +1,11 @@
 /** The page for a cluster that announces by BGP to a real BIRD. The tests share one open page, and run in this order. */
 import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
+import { isDeepStrictEqual } from 'node:util'
 import { whyNoRouter } from '@clarion/lab/bgp/routers'
 import { openBrowser, startUi, whyNoBrowser } from '@clarion/lab/machine/browser'
+import { eventually } from '@clarion/lab/machine/eventually'
+import { HUNG_AFTER_MS } from '@clarion/lab/machine/hung'
 import { freeze, type Program } from '@clarion/lab/machine/processes'
 import { whyNoLan } from '@clarion/lab/network/lane'
 import type { Browser, Page } from 'playwright-core'
@@ -12,7 +15,10 @@ import { addRouter } from '../support/router.ts'
 import { awaitVerdict, findBarriers, needOf, partOf } from './reading.ts'
 import { bindViewerRoles, openSmallCluster, type SmallCluster } from './small-cluster.ts'
 
-describe('the page with BGP', { skip: whyNoLan() ?? whyNoBrowser() ?? whyNoRouter('bird') ?? false, timeout: 300_000 }, () => {
+describe('the page with BGP', {
+  skip: whyNoLan() ?? whyNoBrowser() ?? whyNoRouter('bird') ?? false,
+  timeout: HUNG_AFTER_MS,
+}, () => {
   let cluster: SmallCluster
   let router: Program
   let browser: Browser
@@ -58,11 +64,14 @@ describe('the page with BGP', { skip: whyNoLan() ?? whyNoBrowser() ?? whyNoRoute
     const thaw = freeze(router)
     try {
       await awaitVerdict(page, 'bad', '10 Services are not announced. 3 BGP sessions are down.')
-      const { problem, detail } = JSON.parse((await clarion(['peers', '-o', 'json', ...asViewer()])).printed).sessions[0]
-      assert.deepEqual(await needOf(page, 'down on n1').locator('dd').allInnerTexts(), [
-        `${problem.message} (${detail})`,
-        problem.remedy,
-      ])
+      // The reason changes from BFD to that of the next attempt to connect, and the page and the command read it at different times.
+      let [ofCommand, ofPage]: (readonly string[])[] = []
+      await eventually('the page to agree with `clarion peers`', async () => {
+        const { problem, detail } = JSON.parse((await clarion(['peers', '-o', 'json', ...asViewer()])).printed).sessions[0]
+        ofCommand = [`${problem.message} (${detail})`, problem.remedy]
+        ofPage = await needOf(page, 'down on n1').locator('dd').allInnerTexts()
+        return isDeepStrictEqual(ofPage, ofCommand)
+      }).catch((error: unknown) => assert.fail(`${error}\n${JSON.stringify({ ofPage, ofCommand })}`))
     } finally {
       thaw()
     }
