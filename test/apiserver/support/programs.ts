@@ -26,6 +26,8 @@ export interface ApiPrograms {
     readonly at?: string
     readonly args?: readonly string[]
     readonly preload?: readonly string[]
+    /** A command prefix, as for `start`. */
+    readonly inside?: readonly string[]
   }): Promise<RunningProgram>
   /** A speaker on a node of a LAN; its gossip is bound to the node's address. */
   speaker(host: Host, kubeconfig: string, args?: readonly string[]): Program
@@ -33,13 +35,13 @@ export interface ApiPrograms {
 
 export function openApiPrograms(server: ApiServer, lifetime: Lifetime, dist = DIST): ApiPrograms {
   return {
-    async controller({ at = server.url, args = [], preload = [] } = {}) {
+    async controller({ at = server.url, args = [], preload = [], inside = [] } = {}) {
       const [port = 0] = await freePorts(1)
       const own = ['--kubeconfig', server.kubeconfig('controller', at), '--port', '0', '--health-probe-port', String(port)]
       const mode = ['--webhook-mode', 'disabled']
       const { command, args: words } = nodeProgram(join(dist, 'controller.mjs'), [...own, ...mode, ...args])
       const imports = preload.flatMap((module) => ['--import', module])
-      const program = start({ name: 'controller', command, args: [...imports, ...words], env }, lifetime)
+      const program = start({ name: 'controller', inside, command, args: [...imports, ...words], env }, lifetime)
       return {
         ...program,
         async ready() {

@@ -1,5 +1,6 @@
 /** Webhooks at a real API server: the manifest's configuration, called by URL, because there is no network of Services here. */
 
+import { OWN_CPU_SHARE } from '@clarion/lab/cluster/programs'
 import type { PlainObject } from '../../../packages/kinds/src/plain.ts'
 import { at } from '../../../packages/kinds/src/plain.ts'
 import type { ApiServerAnswer } from '../support/bare-client.ts'
@@ -12,6 +13,8 @@ export const WEBHOOK_CONFIGURATION = inManifest('ValidatingWebhookConfiguration'
 const CONFIGURATIONS_AT = '/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations'
 export const CONFIGURATION_AT = `${CONFIGURATIONS_AT}/metallb-webhook-configuration`
 export const PEER_CRD_AT = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions/bgppeers.metallb.io'
+
+const READY_WITHIN_MS = 120_000
 
 export interface WebhookStage {
   readonly port: number
@@ -41,12 +44,14 @@ export async function openWebhooks(lane: ApiServerLane, programs: ApiPrograms): 
     configuration,
     start: (args = [], at = port) => {
       const served = ['--webhook-mode', 'enabled', '--webhook-port', String(at), '--webhook-extra-names', 'localhost']
-      return programs.controller({ args: [...served, '--shutdown-delay-seconds', '0', ...args] })
+      // The API server gives up a call after 10 s, however long the controller has waited for a core.
+      return programs.controller({ args: [...served, '--shutdown-delay-seconds', '0', ...args], inside: OWN_CPU_SHARE })
     },
     ready: (controller) =>
       eventually(
         'the controller to be ready',
         async () => (await controller.ready().catch(() => ({ status: 0 }))).status === 200,
+        READY_WITHIN_MS,
       ),
   }
 }
