@@ -17,8 +17,6 @@ import { asking, CONFIGURATION_AT, openWebhooks, PEER_CRD_AT, type WebhookStage,
 /** Only the test of renewals has short lives. On a busy machine, a burst of requests would outlast them. */
 const LIVES = ['--webhook-authority-seconds', '30', '--webhook-certificate-seconds', '12']
 const SECRET_AT = `/api/v1/namespaces/${NAMESPACE}/secrets/metallb-webhook-cert`
-/** The webhook's list has run out of time, before its answer or in the middle of it. */
-const LIST_TIMED_OUT = /try again: (nothing was heard for too long|the answer broke off)/
 const DRY = '?dryRun=All'
 
 describe('admission', { timeout: HUNG_AFTER_MS }, () => {
@@ -219,12 +217,9 @@ describe('admission', { timeout: HUNG_AFTER_MS }, () => {
   })
 
   test('two hundred at once', async () => {
-    const create = (i: number) => ask.pool(`many-${i}`, { addresses: [`10.4.${i}.0/24`] })
-    const answers = await Promise.all(Array.from({ length: 200 }, (_, i) => create(i)))
-    // A starved API server can take more than 3 s for the webhook's list. That refusal is right, and the pool must pass when sent again.
-    const late = answers.flatMap(({ text }, i) => (LIST_TIMED_OUT.test(text) ? i : []))
-    console.log(`  figures: ${late.length} of 200 pools met a list that timed out`)
-    for (const i of late) answers[i] = await create(i)
+    const answers = await Promise.all(
+      numberedNames('many', 200).map((name, i) => ask.pool(name, { addresses: [`10.4.${i}.0/24`] })),
+    )
     assert.deepEqual(new Set(answers.map(message)), new Set(['accepted']))
   })
 
