@@ -6,6 +6,7 @@ import { ALLOCATION_MUTANTS } from './allocation.ts'
 import { FAILOVER_MUTANTS } from './failover.ts'
 import type { Mutant } from './mutant.ts'
 import { OUTAGE_MUTANTS } from './outages.ts'
+import { RATE_MUTANTS } from './rate.ts'
 import { SOCKET_MUTANTS } from './sockets.ts'
 import { VIEW_MUTANTS } from './views.ts'
 
@@ -13,6 +14,7 @@ const LISTS = {
   'allocation.ts': ALLOCATION_MUTANTS,
   'failover.ts': FAILOVER_MUTANTS,
   'outages.ts': OUTAGE_MUTANTS,
+  'rate.ts': RATE_MUTANTS,
   'sockets.ts': SOCKET_MUTANTS,
   'views.ts': VIEW_MUTANTS,
 }

@@ -16,7 +16,7 @@ const withRelease = whyNoRelease() === undefined ? describe : describe.skip
 withRelease('a run of ten histories', () => {
   let run: SpawnSyncReturns<string>
   beforeAll(() => {
-    run = runHistories('--rate --seed 189 --count 10 --shrink 0')
+    run = runHistories('--rate --seed 5596 --count 10 --shrink 0')
   }, TIMEOUT_MS)
 
   test('ends with a tally', () => {

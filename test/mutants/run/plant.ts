@@ -30,6 +30,7 @@ export function copyTree(): string {
       filter: (path) => !LEFT_OUT.has(path),
     })
   }
+  symlinkSync(join(ROOT, '.git'), join(folder, '.git')) // Tests find the last release by its commit.
   // Copies share only the store: the links to the packages themselves must lead into the copy.
   const modules = join(folder, 'node_modules')
   cpSync(join(ROOT, 'node_modules'), modules, {
