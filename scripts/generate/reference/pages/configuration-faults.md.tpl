@@ -23,4 +23,6 @@ The controller validates pools, advertisements, BGP objects, reservations and qu
 - A change of a pool that takes IPs away from Services is accepted. Its warnings say what happens to them, as `clarion plan` does.
 - An edit that leaves a Service without an advertisement gets a warning. The deletion of an advertisement gets none.
 - While no controller answers, reservations, quotas and deletions are accepted unchecked. Other changes are refused.
+- While the API server throttles the controller (status 429), the webhook validates against its watch cache. If a list fails in another way, the object is
+  refused with `try again`, because that cache may be out of date.
 - If two controllers accept two overlapping pools at the same moment, the last valid configuration stays in force.
