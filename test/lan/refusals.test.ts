@@ -198,7 +198,7 @@ describe('refusals of the programs', { skip: whyNoLan() ?? false, timeout: HUNG_
       },
       lifetime,
     )
-    await thrower.log.message('thrown', { within: 60_000 })
+    await thrower.log.message('thrown', { within: HUNG_AFTER_MS })
     isAlive(speaker(has))
     // Under a flood gossip may lose a member for a while. It finds it again, and the right node answers.
     await until('the ring', async () => /^clarion_gossip_members 2$/m.test((await ask(has, METRICS)).body))
