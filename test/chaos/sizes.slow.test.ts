@@ -26,12 +26,16 @@ interface Trial {
   readonly byGossip?: readonly string[]
 }
 
-/** A simulated second of a large cluster takes two real ones. */
-const FAULTS_AT_SCALE: readonly Fault[] = process.env.CLARION_LONG ? ['cable', 'crash', 'split'] : ['crash']
+const FAULTS_AT_SCALE: readonly Fault[] = ['cable', 'crash', 'split']
 
-const TRIALS: Readonly<Record<string, Trial>> = {
+/** A simulated second of these clusters takes two real ones, so only the long form plays them. */
+const AT_SCALE: Readonly<Record<string, Trial>> = {
   'forty nodes': { nodes: 40, addresses: 2, faults: FAULTS_AT_SCALE, withinMs: 1_000 },
   '10,000 addresses': { nodes: 4, addresses: 10_000, faults: FAULTS_AT_SCALE, withinMs: 1_500 },
+}
+
+const TRIALS: Readonly<Record<string, Trial>> = {
+  ...(process.env.CLARION_LONG ? AT_SCALE : {}),
   'beside MetalLB’s rule': {
     nodes: 5,
     addresses: 20,

@@ -158,18 +158,19 @@ describe('the image', { skip: whyNoLan() ?? whyNoContainers() ?? false, timeout:
   })
   after(() => lifetime.end())
 
-  test('is the same after another build, by another process, elsewhere, with another umask', () => {
-    const archive = join(home, 'again.tar')
-    const script = `umask 077; exec "$0" --disable-warning=ExperimentalWarning ${IMAGE_MAIN} --archive ${archive}`
-    const { status, stdout, stderr } = spawnSync('sh', ['-c', script, process.execPath], {
-      cwd: home,
-      encoding: 'utf8',
-      env: { ...process.env, TZ: 'Asia/Tokyo' },
+  if (process.env.CLARION_LONG)
+    test('is the same after another build, by another process, elsewhere, with another umask', () => {
+      const archive = join(home, 'again.tar')
+      const script = `umask 077; exec "$0" --disable-warning=ExperimentalWarning ${IMAGE_MAIN} --archive ${archive}`
+      const { status, stdout, stderr } = spawnSync('sh', ['-c', script, process.execPath], {
+        cwd: home,
+        encoding: 'utf8',
+        env: { ...process.env, TZ: 'Asia/Tokyo' },
+      })
+      assert.equal(status, 0, stderr)
+      assert.ok(stdout.includes(first.digest), `was ${first.digest} (or were sources edited meanwhile?), is now ${stdout}`)
+      assert.ok(readFileSync(archive).equals(first.archive))
     })
-    assert.equal(status, 0, stderr)
-    assert.ok(stdout.includes(first.digest), `was ${first.digest} (or were sources edited meanwhile?), is now ${stdout}`)
-    assert.ok(readFileSync(archive).equals(first.archive))
-  })
 
   test('the controller gives an address as the user nobody, without a single capability', async () => {
     const started = epoch()

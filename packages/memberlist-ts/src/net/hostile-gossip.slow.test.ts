@@ -8,6 +8,7 @@ import { memoryTransport } from './memory-transport.ts'
 import type { SocketAddress, TransportEvents } from './transport.ts'
 
 const MOST = 5 * 1024 * 1024
+const ROUNDS = process.env.CLARION_LONG ? 1_000_000 : 200_000
 const KEY = new Uint8Array(32).fill(7)
 const SOURCES: readonly SocketAddress[] = Array.from({ length: 256 }, (_, i) => ({ address: `10.0.1.${i}`, port: 7946 }))
 
@@ -77,10 +78,10 @@ const isWholePacket = (bytes: Uint8Array, sealing: Sealing) => {
 const isWholeStream = (bytes: Uint8Array, sealing: Sealing) => 'message' in decodeStream(bytes, sealing, { accepting: true })
 
 test.each([
-  { who: 'without a key', keys: [], rounds: 800_000, oneStreamIn: 8, least: 25 },
-  { who: 'with a key', keys: [KEY], rounds: 200_000, oneStreamIn: 8, least: 7 },
+  { who: 'without a key', keys: [], rounds: 0.8 * ROUNDS, oneStreamIn: 8, least: 25 },
+  { who: 'with a key', keys: [KEY], rounds: 0.2 * ROUNDS, oneStreamIn: 8, least: 7 },
 ])(
-  'a million malformed and foreign packets and streams, $who: each is counted, no memory is kept, and gossip continues',
+  'malformed and foreign packets and streams, $who: each is counted, no memory is kept, and gossip continues',
   async ({ keys, rounds, oneStreamIn, least: min }) => {
     const collect = globalThis.gc
     if (collect === undefined) throw new Error('run with --expose-gc')
