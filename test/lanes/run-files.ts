@@ -18,6 +18,7 @@ export interface RunOptions extends Surroundings {
 const ALONE = [
   'test/lan/link.test.ts', // It keeps the kernel's lock for links busy, which all namespaces share.
   'test/apiserver/api-ip/keepalived.slow.test.ts', // It starts API servers with a raised priority, and overloads all cores.
+  'test/apiserver/webhooks/webhook.test.ts', // Its burst of 200 pools needs an API server that answers the webhook's list within 3 s.
   'test/apiserver/announcing/lan.slow.test.ts', // It bounds the gaps between ARP answers, which grow while a speaker waits for a core.
 ]
 
