@@ -2,12 +2,14 @@ import { spawnSync } from 'node:child_process'
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { RELEASED } from '@clarion/lab/cluster/release'
+import { RELEASED, whyNoRelease } from '@clarion/lab/cluster/release'
 import { pathInLab } from '@clarion/lab/path-in-lab'
+import { VERSION } from '@clarion/program'
 import { expect, test } from '@jest/globals'
 import { parse } from 'yaml'
 import { ROOT } from '../../scripts/tools.ts'
 import { listSteps as listStepsOfFull } from '../due/steps.ts'
+import { readFileAt } from '../lanes/changed-files.ts'
 
 const read = (file: string): string => readFileSync(join(ROOT, file), 'utf8')
 
@@ -82,4 +84,10 @@ test('the step for the last release fails without its commit', () => {
   const env = { ...process.env, GIT_DIR: join(ROOT, 'no-history') }
   const { status, stderr } = spawnSync(process.execPath, [pathInLab('cluster/release.ts')], { env, encoding: 'utf8' })
   expect([status, stderr]).toEqual([1, expect.stringContaining(`Commit ${RELEASED} is not in this clone`)])
+})
+
+const testWithRelease = whyNoRelease() === undefined ? test : test.skip
+
+testWithRelease('the version is not that of the last release, because an upgrade needs another tag of the image', () => {
+  expect(VERSION).not.toBe(JSON.parse(readFileAt(RELEASED, 'package.json')).version)
 })

@@ -28,7 +28,7 @@ spec:
             seccompProfile: {type: RuntimeDefault}
           containers:
             - name: netbox
-              image: localhost/clarion:0.17.0
+              image: localhost/clarion:0.18.0
               command: [/clarion, netbox]
               args:
                 - --namespace=$(METALLB_NAMESPACE)

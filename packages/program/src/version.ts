@@ -1,2 +1,2 @@
 /** The version of all packages and programs; a test compares it with package.json. */
-export const VERSION = '0.17.0'
+export const VERSION = '0.18.0'
