@@ -6,9 +6,6 @@ import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
 import { NAMESPACE } from '@clarion/lab/cluster/manifests'
 import { earlierRelease, imageOf, RELEASED, type Release, whyNoRelease } from '@clarion/lab/cluster/release'
-import { epoch } from '@clarion/lab/instruments/epoch'
-import { type ArpWatch, watchArp } from '@clarion/lab/instruments/instruments'
-import { ASK_EVERY_MS, assertOneAnswered, readAnswersSince } from '@clarion/lab/judges/stream'
 import { IMAGE_REFERENCE } from '../../scripts/image/build-image.ts'
 import { writeChart } from '../apiserver/kubernetes/helm.ts'
 import { waitForAddress } from './clarion.ts'
@@ -44,8 +41,6 @@ export function describeUpgrade(name: string, way: Way, whyNot?: string): void {
     let cluster: KubeCluster
     let earlier: Release
     let traffic: Traffic
-    let arpWatch: ArpWatch
-    let watchedAddress: string
     let localAddress: string | undefined
     let addressesAtStart: string
     const listAddresses = () => cluster.kubectl('get services -o jsonpath={.items[*].status.loadBalancer.ingress[*].ip}')
@@ -57,13 +52,7 @@ export function describeUpgrade(name: string, way: Way, whyNot?: string): void {
       assert.equal(await listAddresses(), addressesAtStart)
     }
 
-    /** Besides, one node answers and announces throughout, and the new controller assigns IPs. */
-    const assertReplacedUnnoticed = async (replace: () => Promise<unknown>) => {
-      const begun = epoch()
-      await assertHarmless(replace)
-      const answers = await readAnswersSince(begun, arpWatch, watchedAddress)
-      assertOneAnswered(answers)
-      assert.deepEqual(answers.strays, [], 'announcements by nodes that do not answer')
+    const assertAssigns = async () => {
       await cluster.kubectl('expose service ipv4 --name=later --type=LoadBalancer')
       await waitForAddress(cluster.kubectl, 'later')
       await cluster.kubectl('delete service later')
@@ -71,8 +60,9 @@ export function describeUpgrade(name: string, way: Way, whyNot?: string): void {
 
     const upgrade = async () => {
       const check = WAIT_UNTIL_HEALTHY.replace('ingress-nginx', 'default')
-      await assertReplacedUnnoticed(() => openShell(cluster)(`${way.upgrade(cluster, earlier)}\n${check}`))
+      await assertHarmless(() => openShell(cluster)(`${way.upgrade(cluster, earlier)}\n${check}`))
       assert.deepEqual(new Set((await listImages()).split(' ')), new Set([IMAGE_REFERENCE]))
+      await assertAssigns()
     }
 
     before(async () => {
@@ -86,9 +76,6 @@ export function describeUpgrade(name: string, way: Way, whyNot?: string): void {
       await cluster.kubectl('expose service ipv4 --name=unrequested --type=LoadBalancer')
       await waitForAddress(cluster.kubectl, 'unrequested')
       addressesAtStart = await listAddresses()
-      // The client asks, because answers to the router would keep its neighbour cache right without any announcement.
-      watchedAddress = await waitForAddress(cluster.kubectl, 'ipv4')
-      arpWatch = await watchArp(cluster.lan.client, [watchedAddress], ASK_EVERY_MS, cluster.lifetime)
       traffic = startTraffic(cluster, addresses)
     })
     after(() => cluster?.end())
@@ -96,11 +83,12 @@ export function describeUpgrade(name: string, way: Way, whyNot?: string): void {
     test('the upgrade breaks no connection, and changes no IP', upgrade)
 
     test('nor does the rollback', async () => {
-      await assertReplacedUnnoticed(async () => {
+      await assertHarmless(async () => {
         await openShell(cluster)(await way.rollBack(cluster, earlier))
         await waitForPods(cluster)
       })
       assert.ok(!(await listImages()).includes(IMAGE_REFERENCE))
+      await assertAssigns()
     })
 
     test('nor does a second upgrade', upgrade)

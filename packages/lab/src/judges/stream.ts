@@ -12,7 +12,7 @@ import { type History, historyInWords, historyOf } from './history.ts'
 const UDP_RATE = 1_000
 const TCP_RATE = 100
 const ECHO_PORT = 7
-export const ASK_EVERY_MS = 20
+const ASK_EVERY_MS = 20
 const MAX_TWO_ANSWERERS_MS = 200
 const MAX_SILENCE_MS = 500 // clients repeat an ARP request after a second
 /** The traffic also runs this long before and after the event. */
@@ -78,25 +78,20 @@ export async function openStream({ lan, lifetime, address, unread }: StreamOptio
       const from = epoch()
       const ms = await act()
       await sleep(MARGIN_MS)
-      const history = await readAnswersSince(from, watch, address)
+      const until = epoch()
+      // Records arrive in order, so a later one proves that all of the run have been read.
+      await watch.waitFor(({ at }) => at > until, 'a claim after the run', LAST_FRAME_TIMEOUT_MS)
       const [udp, tcp] = await Promise.all([meter.stop(), connections.stop()])
       assert.ok(udp.sent > UDP_RATE && tcp.opened > TCP_RATE, 'something has to be sent')
       // Receive buffer overflows are no loss of the network: neither the meter's, nor those on the nodes during the event.
       const lost = udp.lost - udp.unread - (await unread()) + before
+      const history = historyOf(watch.records(), address, from, until)
       const cost = { udp, lost, tcp, history, ms }
       console.log(`  figures: ${describeCost(what, cost)}`)
       console.log(`  ${address}: ${historyInWords(history, nameOf)}`)
       return cost
     },
   }
-}
-
-/** Returns which nodes have answered ARP for the address from that time until now. */
-export async function readAnswersSince(from: number, watch: ArpWatch, address: string): Promise<History> {
-  const until = epoch()
-  // Records arrive in order, so a later one proves that all of the run have been read.
-  await watch.waitFor(({ at }) => at > until, 'a claim after the run', LAST_FRAME_TIMEOUT_MS)
-  return historyOf(watch.records(), address, from, until)
 }
 
 function describeCost(what: string, { udp, lost, tcp, history, ms }: Cost): string {
@@ -129,11 +124,7 @@ export function assertNothingLost({ lost, tcp: { failed } }: Cost, moved = false
 /** Asserts that only the connections of a move failed, nothing else was lost, and one node answered ARP but for a short handover. */
 export function assertAnsweredAlone(cost: Cost): void {
   assertNothingLost(cost, true)
-  assertOneAnswered(cost.history)
-}
-
-/** Asserts that one node answered ARP, but for a short handover. */
-export function assertOneAnswered({ both, silence }: History): void {
+  const { both, silence } = cost.history
   assert.ok(both <= MAX_TWO_ANSWERERS_MS, `two nodes answered for ${both} ms`)
   assert.ok(silence <= MAX_SILENCE_MS, `nobody answered for ${silence} ms`)
 }
