@@ -5,7 +5,7 @@ import { join, relative } from 'node:path'
 import { jest, ROOT } from '../../scripts/tools.ts'
 import { SUITE_ENV } from '../lanes/suites.ts'
 
-/** What one test file runs of one source file. */
+/** The code that one test file runs in one source file. */
 export interface Reach {
   readonly test: string
   readonly path: string

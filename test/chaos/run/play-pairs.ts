@@ -3,7 +3,7 @@ import type { Played, Task } from './play-seed.ts'
 import type { ThreadPool } from './thread-pool.ts'
 
 /**
- * Plays all seeds on this code, and on the last release as many as the verdict needs. That nearly halves the time of a run.
+ * Plays all seeds on this code, and on the last release as many as the verdict needs. A run then takes about half as long.
  *
  * The release first plays the seeds in which this code has a brief breach. Any other seed can only count against the release, so once
  * this code is not clearly worse, the remaining ones cannot change the verdict. They are returned as free of breaches.

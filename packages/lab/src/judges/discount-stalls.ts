@@ -2,7 +2,7 @@
 import type { Span } from '../instruments/stalls.ts'
 import { type Breach, SILENCE_MS } from './history.ts'
 
-/** The other speakers take over from an owner that stalls for about 300 ms. That counts from its last heartbeat, up to 100 ms before the stall. */
+/** The other speakers take over from an owner that stalls for about 300 ms. They count from its last heartbeat, up to 100 ms before the stall. */
 const TAKEOVER_STALL_MS = 200
 
 /** Returns the milliseconds of the span in which nothing stalled. Stalls that overlap count once. */
